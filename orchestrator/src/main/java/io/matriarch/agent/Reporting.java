@@ -227,8 +227,8 @@ final class Reporting {
     /** What its server suffers from. */
     static Optional<Ailment> ailment(Turn turn) {
         var standsStill = turn.server.isUp()
-                && turn.config.delay().isEmpty()
                 && turn.server.seen().replayed().isPresent()
+                && turn.config.delay().isEmpty()
                 && turn.isDue(turn.server.appliedNanos() + STANDS_STILL.toNanos());
         if (standsStill) {
             return Optional.of(Ailment.REPLAY_STANDS_STILL);

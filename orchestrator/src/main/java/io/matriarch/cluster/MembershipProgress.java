@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Which standbys have joined or were lost; asked only while the leader is well. */
 final class MembershipProgress {
@@ -54,13 +53,10 @@ final class MembershipProgress {
                 || !(seen.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
             return false;
         }
-        var patience = timings.silence().multipliedBy(2);
-        return Stream.of(
-                        Optional.of(confirming),
-                        node.streamingSeenAt(),
-                        Optional.of(leader.get().since()))
-                .flatMap(Optional::stream)
-                .noneMatch(since -> now.isBefore(since.plus(patience)));
+        var longAgo = now.minus(timings.silence()).minus(timings.silence());
+        return node.streamingSeenAt().filter(longAgo::isBefore).isEmpty()
+                && !longAgo.isBefore(confirming)
+                && !longAgo.isBefore(leader.get().since());
     }
 
     private static String describe(NodeView node) {

@@ -40,9 +40,10 @@ final class StandbyChoice {
         var there = new TreeSet<InstanceId>();
         for (var instance : state.instances().values()) {
             var id = instance.id();
-            var streams = Streaming.isConfirmed(state, seen, id);
             var streamed = state.standbys().standbys().contains(id) && !isMissed(state, instance, seen, timings, now);
-            if ((streams || streamed) && !state.isLedBy(id) && mayAcknowledge(state, instance)) {
+            if ((streamed || Streaming.isConfirmed(state, seen, id))
+                    && !state.isLedBy(id)
+                    && mayAcknowledge(state, instance)) {
                 there.add(id);
             }
         }

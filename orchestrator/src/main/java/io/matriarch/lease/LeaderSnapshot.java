@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import java.util.Optional;
 
@@ -14,6 +15,9 @@ import java.util.Optional;
 public record LeaderSnapshot(
         Optional<Stored> leader, Optional<Stored> epoch, Optional<Stored> standbys, long revision) {
 
+    private static final KeyReader<EpochRecord> EPOCHS = new KeyReader<>(EpochRecord::parse);
+    private static final KeyReader<StandbyRecord> STANDBYS = new KeyReader<>(StandbyKey::parse);
+
     /**
      * A key's content.
      *
@@ -26,7 +30,7 @@ public record LeaderSnapshot(
     public Optional<EpochRecord> recorded() {
         return epoch.isEmpty()
                 ? Optional.of(new EpochRecord(Epoch.NONE, "nobody"))
-                : epoch.flatMap(stored -> EpochRecord.parse(stored.value()));
+                : epoch.flatMap(stored -> EPOCHS.read(stored.value()));
     }
 
     /** What etcd compares an absent key with, too: 0. */
@@ -45,7 +49,7 @@ public record LeaderSnapshot(
     /** Whose acknowledgements the leader may count; empty when nobody's were ever recorded, or they cannot be read. */
     Optional<StoredStandbys> storedStandbys() {
         return standbys.flatMap(stored ->
-                StandbyKey.parse(stored.value()).map(record -> new StoredStandbys(record, stored.modRevision())));
+                STANDBYS.read(stored.value()).map(record -> new StoredStandbys(record, stored.modRevision())));
     }
 
     boolean isLedBy(String instance, long leaseId) {

@@ -1,9 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What a server that runs may run out of. Each is absent where it was not asked for, or could not be told.
@@ -28,10 +26,9 @@ public record Supplies(
 
     /** Bytes that are left on the disk that has less of them. */
     public Optional<Long> room() {
-        return Stream.of(dataDisk, walDisk)
-                .flatMap(Optional::stream)
-                .map(Disk::freeBytes)
-                .min(Comparator.naturalOrder());
+        return dataDisk.isPresent() && walDisk.isPresent()
+                ? Optional.of(Math.min(dataDisk.get().freeBytes(), walDisk.get().freeBytes()))
+                : dataDisk.or(() -> walDisk).map(Disk::freeBytes);
     }
 
     /** The same without what only a server that answers can tell. */

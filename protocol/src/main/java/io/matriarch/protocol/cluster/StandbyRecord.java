@@ -69,6 +69,9 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
 
     /** Every set by which the leader may be counting. */
     public List<StandbySet> inForce() {
+        if (isSettled()) {
+            return List.of(current);
+        }
         var sets = new ArrayList<>(former);
         sets.add(current);
         return List.copyOf(sets);

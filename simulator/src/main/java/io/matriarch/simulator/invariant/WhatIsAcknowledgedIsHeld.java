@@ -127,11 +127,11 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     }
 
     private void judge(long atNanos, String what) {
-        if (record == null || last == null || record.epoch().isBefore(scene.keyEpoch())) {
+        if (record == null || last == null || record.epoch().isBefore(scene.keyEpoch()) || isHeldBy(record.current())) {
             return;
         }
         var sets = record.inForce();
-        if (sets.stream().noneMatch(StandbySet::isEmpty) && sets.stream().noneMatch(this::isHeldBy)) {
+        if (sets.stream().noneMatch(this::isHeldBy)) {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,

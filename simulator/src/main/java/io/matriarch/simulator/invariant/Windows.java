@@ -88,10 +88,11 @@ final class Windows {
      * longer than until that has looked again.
      */
     boolean isPromotedByHand(InstanceId instance, long atNanos) {
+        if (scene.isHolder(instance) || scene.isRobbed(instance)) {
+            return false;
+        }
         var promoted = promotionsByHand(instance, atNanos);
-        return !scene.isHolder(instance)
-                && !scene.isRobbed(instance)
-                && !promoted.isEmpty()
+        return !promoted.isEmpty()
                 && (promoted.getLast().isFelt(atNanos, SEEN_NANOS)
                         || scene.troubles().all().stream()
                                 .anyMatch(trouble -> keepsFromLooking(trouble)
