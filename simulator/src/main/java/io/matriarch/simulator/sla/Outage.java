@@ -8,8 +8,8 @@ import java.util.Optional;
  * to the total.
  *
  * @param cause the word of the fault that began it
- * @param detect until the decision is in the journal
- * @param fence from there until the candidate has the leader key: the wait for a lease, or for a fence
+ * @param detect until the journal says that the leader is suspected, or is to be replaced
+ * @param fence from there until the candidate has the leader key: the wait for a lease, a fence, pledges, or the leader itself
  * @param promote from there until a server accepts writes
  * @param route from there until a client's write is acknowledged
  * @param excluded why the bound does not apply to it; empty when it does

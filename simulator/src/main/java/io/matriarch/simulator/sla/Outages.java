@@ -4,8 +4,12 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
@@ -25,18 +29,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The outages of a trial, from the history alone: every time of more than {@value #LEAST_MILLIS} ms in which no client got a write
- * through, since the cluster was first whole.
+ * The outages of a trial, from the history alone: every time in which no client got a write through, since the cluster was first whole, that
+ * lasted more than {@value #LEAST_MILLIS} ms or ended with a server that had to become writable first.
  *
- * <p>How one is split: the decision is the first failover, switchover or restart in the journal; the fence ends when the server that
- * took the next write got the leader key, or began to start where it had kept it; promotion ends when that server became writable.
- * What did not happen takes no time. When nothing of it did, all is detection if the server could not write, and all is routing
- * if it could the whole time.
+ * <p>How one is split: detection ends with the first suspicion or decision in the journal; the wait for a fence or a lease when the server that
+ * took the next write got the leader key, or began to start where it had kept it; promotion when that server became writable.
+ * What did not happen takes no time. Where a fault passed and the leader stayed, routing begins at the end of the fault; where only the ways
+ * of clients were bad, all is routing.
  */
 public final class Outages {
 
     /** Two clients write every fifth of a second each; a shorter pause is none. */
-    static final long LEAST_MILLIS = 300;
+    public static final long LEAST_MILLIS = 300;
 
     /** Why no bound applies to an outage that begins while a leader may still acknowledge alone, as it does right after it was made. */
     public static final String NOBODY_ASKED = "no standby had to acknowledge yet, so none may take over";
@@ -63,13 +67,15 @@ public final class Outages {
     private record Mark(Step step, String who, long atNanos) {}
 
     private enum Step {
-        ASKED,
-        ASKED_NO_MORE,
+        /** A suspicion or a switchover has begun; writes may go on meanwhile. */
+        NOTICED,
+        /** That is over. */
+        SETTLED,
         DECIDED,
         KEY_TAKEN,
         START_BEGUN,
         WRITABLE,
-        NOT_WRITABLE
+        FAULT_OVER
     }
 
     /**
@@ -91,8 +97,9 @@ public final class Outages {
             marks.add(new Mark(Step.START_BEGUN, instance.value(), atNanos));
         } else if (happening instanceof BecameWritable became) {
             marks.add(new Mark(Step.WRITABLE, became.instance().value(), atNanos));
-        } else if (happening instanceof Happening.CeasedToBeWritable(var instance, var _)) {
-            marks.add(new Mark(Step.NOT_WRITABLE, instance.value(), atNanos));
+        } else if (happening instanceof Happening.FaultEnded(var fault, var _)
+                && fault.lasts().isPositive()) {
+            marks.add(new Mark(Step.FAULT_OVER, "", atNanos));
         } else if (happening instanceof Happening.StandbysRecorded recorded) {
             asksNobody = recorded.record().inForce().contains(StandbySet.NONE);
         } else if (happening instanceof CommandGiven(ClusterCommand.Apply(var declared))) {
@@ -113,17 +120,22 @@ public final class Outages {
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
-        if (event instanceof SwitchoverStarted) {
-            marks.add(new Mark(Step.ASKED, "", atNanos));
-        } else if (event instanceof SwitchoverCompleted || event instanceof SwitchoverAbandoned) {
-            marks.add(new Mark(Step.ASKED_NO_MORE, "", atNanos));
-        } else if (event instanceof FailoverStarted || event instanceof LeaderRestartOrdered) {
+        if (event instanceof SwitchoverStarted || event instanceof LeaderSuspected) {
+            marks.add(new Mark(Step.NOTICED, "", atNanos));
+        } else if (event instanceof SwitchoverCompleted
+                || event instanceof SwitchoverAbandoned
+                || event instanceof LeaderRecovered
+                || event instanceof FailoverCompleted) {
+            marks.add(new Mark(Step.SETTLED, "", atNanos));
+        } else if (event instanceof FailoverStarted
+                || event instanceof RevocationStarted
+                || event instanceof LeaderRestartOrdered) {
             marks.add(new Mark(Step.DECIDED, "", atNanos));
         }
     }
 
     private void onAcknowledged(long atNanos, InstanceId by) {
-        if (built && atNanos - lastAcknowledgedNanos > LEAST_NANOS) {
+        if (built && (atNanos - lastAcknowledgedNanos > LEAST_NANOS || (!marks.isEmpty() && isNew(by.value())))) {
             all.add(split(atNanos, by.value()));
         }
         lastAcknowledgedNanos = atNanos;
@@ -133,33 +145,41 @@ public final class Outages {
         }
     }
 
-    /** What led to earlier writes is over; only a switchover begins while the old leader still takes some. */
+    /** Whether that server has become writable since the last write. */
+    private boolean isNew(String server) {
+        return marks.stream()
+                .anyMatch(mark -> mark.step() == Step.WRITABLE && mark.who().equals(server));
+    }
+
+    /** What led to earlier writes is over, but for what was noticed and is not settled yet. */
     private void forget() {
-        if (marks.stream().anyMatch(mark -> mark.step() == Step.ASKED_NO_MORE)) {
-            marks.clear();
-        } else {
-            marks.removeIf(mark -> mark.step() != Step.ASKED);
+        var settled = last(Step.SETTLED, "", Long.MAX_VALUE, Long.MIN_VALUE);
+        marks.removeIf(mark -> mark.step() != Step.NOTICED || mark.atNanos() <= settled);
+    }
+
+    /** From when on it was only for clients to find {@code server}. */
+    private long ready(String server, long endNanos) {
+        if (isNew(server)) {
+            return last(Step.WRITABLE, server, endNanos, endNanos);
         }
+        return scope.isOfTheWays(lastAcknowledgedNanos, endNanos)
+                ? lastAcknowledgedNanos
+                : last(Step.FAULT_OVER, "", endNanos, endNanos);
     }
 
     private Outage split(long endNanos, String by) {
         var from = lastAcknowledgedNanos;
-        var writable = last(Step.WRITABLE, by, endNanos, endNanos);
-        var untouched =
-                marks.stream().noneMatch(mark -> mark.step() == Step.NOT_WRITABLE || mark.step() == Step.DECIDED);
-        if (untouched && writable == endNanos) {
-            writable = from;
-        }
+        var writable = Math.max(from, ready(by, endNanos));
         var key = last(Step.START_BEGUN, by, writable, last(Step.KEY_TAKEN, by, writable, writable));
         var taken = last(Step.KEY_TAKEN, by, writable, key);
         var fenced = Math.clamp(Math.min(key, taken), from, writable);
-        var decided = Math.clamp(firstDecision(fenced), from, fenced);
+        var noticed = Math.clamp(firstNotice(fenced), from, fenced);
         return new Outage(
                 scope.cause(from, endNanos),
                 from,
                 Duration.ofNanos(endNanos - from),
-                Duration.ofNanos(decided - from),
-                Duration.ofNanos(fenced - decided),
+                Duration.ofNanos(noticed - from),
+                Duration.ofNanos(fenced - noticed),
                 Duration.ofNanos(writable - fenced),
                 Duration.ofNanos(endNanos - writable),
                 scope.exclusion(from, endNanos).or(() -> askedNobody ? Optional.of(NOBODY_ASKED) : Optional.empty()));
@@ -175,9 +195,9 @@ public final class Outages {
         return found;
     }
 
-    private long firstDecision(long otherwise) {
+    private long firstNotice(long otherwise) {
         for (var mark : marks) {
-            if (mark.step() == Step.ASKED || mark.step() == Step.DECIDED) {
+            if (mark.step() == Step.NOTICED || mark.step() == Step.DECIDED) {
                 return mark.atNanos();
             }
         }

@@ -47,6 +47,15 @@ final class Scope {
         return cause;
     }
 
+    /** Whether nothing was wrong from {@code fromNanos} to {@code toNanos} but the ways that writes take. */
+    boolean isOfTheWays(long fromNanos, long toNanos) {
+        return felt(fromNanos, toNanos).stream()
+                .map(Trouble::fault)
+                .allMatch(fault -> fault instanceof Fault.CutFromClients
+                        || fault instanceof Fault.NetworkLossy
+                        || fault instanceof Fault.NetworkSlow);
+    }
+
     /** Why the bound does not apply to an outage from {@code fromNanos} to {@code toNanos}. */
     Optional<String> exclusion(long fromNanos, long toNanos) {
         var felt = felt(fromNanos, toNanos);

@@ -6,7 +6,9 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.ClusterName;
@@ -148,5 +150,61 @@ class OutagesTest {
     void countsNothingBeforeTheClusterIsWhole() {
         acknowledged(100, A).acknowledged(900, A);
         assertThat(outages.all()).isEmpty();
+    }
+
+    private OutagesTest suspected(long millis) {
+        return persisted(millis, new LeaderSuspected(new Epoch(1), A, AT, List.of(), AT));
+    }
+
+    private OutagesTest takesOver(long millis) {
+        return persisted(
+                        millis,
+                        new FailoverStarted(
+                                OPERATION, new Epoch(2), Optional.of(A), B, "", AT, AT, List.of(), List.of(), AT))
+                .at(millis + 10, new Happening.KeyTaken(B.value(), new Epoch(2), 1))
+                .writable(millis + 50, B)
+                .acknowledged(millis + 70, B);
+    }
+
+    @Test
+    void doesNotCountTheWaitForALeaseAsDetection() {
+        at(0, new Happening.Built())
+                .acknowledged(100, A)
+                .ceased(150, A)
+                .suspected(2_100)
+                .takesOver(10_100);
+        assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 2_000, 8_010, 40, 20));
+    }
+
+    @Test
+    void hasNothingToDetectOfALeaderThatIsSuspectedAlready() {
+        at(0, new Happening.Built())
+                .suspected(50)
+                .acknowledged(100, A)
+                .ceased(150, A)
+                .takesOver(2_100);
+        assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 0, 2_010, 40, 20));
+    }
+
+    @Test
+    void countsAFailoverHoweverShort() {
+        at(0, new Happening.Built())
+                .acknowledged(100, A)
+                .ceased(110, A)
+                .suspected(120)
+                .takesOver(140);
+        assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 20, 30, 40, 20));
+    }
+
+    @Test
+    void doesNotBlameRoutingForALeaderThatHungAndCameBack() {
+        var hang = new PlannedFault(Duration.ZERO, Duration.ofSeconds(8), new Fault.PostmasterHung(Target.LEADER));
+        at(0, new Happening.Built())
+                .acknowledged(100, A)
+                .at(100, new Happening.FaultBegan(hang, A.value()))
+                .suspected(1_100)
+                .at(8_100, new Happening.FaultEnded(hang, A.value()))
+                .acknowledged(8_200, A);
+        assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 1_000, 7_000, 0, 100));
     }
 }

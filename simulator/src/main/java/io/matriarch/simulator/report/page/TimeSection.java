@@ -18,9 +18,10 @@ final class TimeSection {
         page.leaf(
                 "p",
                 "An outage begins with the last write that a client saw acknowledged and ends with the first one after it. "
-                        + "Its parts: until the decision is in the journal (detect); until the new leader may lead, "
-                        + "which is the wait for a lease to run out or for a fence (fence); until its server accepts "
-                        + "writes (promote); until a client's write is acknowledged (route).");
+                        + "Its parts: until the leader is suspected (detect); until somebody may lead, which is the wait "
+                        + "for a lease to run out, a fence, or the leader to come back (fence); until its server accepts "
+                        + "writes (promote); until a client's write is acknowledged (route). Every change of leader and "
+                        + "every restart counts, however short; other pauses from 0.3 s on.");
         bars(page, rto);
         parts(page, rto);
         page.close();
