@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a trial down as it happens and tells it afterwards, line by line. What goes on all the time is summed up or left out;
@@ -35,12 +36,21 @@ public final class Story implements History.Listener {
     private static final String JOURNAL = "journal";
     private static final String OPERATOR = "operator";
 
+    /** What stood in an agent's way when it last said so. It does not while it tries again. */
+    private record Obstacle(String what, long atNanos) {
+        private static final long A_TRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+        boolean repeats(@Nullable Obstacle before) {
+            return before != null && what.equals(before.what) && atNanos - before.atNanos <= A_TRY_NANOS;
+        }
+    }
+
     private final long untilNanos;
     private final List<Line> lines = new ArrayList<>();
-    private final Writes writes = new Writes();
+    private final Writes writes = new Writes(lines::add);
     private final TreeMap<InstanceId, Assignment> told = new TreeMap<>();
     private final TreeMap<InstanceId, Epoch> pledged = new TreeMap<>();
-    private final TreeMap<InstanceId, String> obstacles = new TreeMap<>();
+    private final TreeMap<InstanceId, Obstacle> obstacles = new TreeMap<>();
     private final TreeMap<InstanceId, Appeal> appeals = new TreeMap<>();
 
     /** A story that ends when {@code until} of virtual time has passed. */
@@ -55,9 +65,9 @@ public final class Story implements History.Listener {
         }
         switch (happening) {
             case Happening.WriteAcknowledged write ->
-                writes.acknowledged(at, write.by().value()).ifPresent(lines::add);
-            case Happening.WriteFailed write -> writes.missed(at, write.why()).ifPresent(lines::add);
-            case Happening.WriteUnknown write -> writes.missed(at, write.why()).ifPresent(lines::add);
+                writes.acknowledged(at, write.by().value());
+            case Happening.WriteFailed write -> writes.missed(at, write.why());
+            case Happening.WriteUnknown write -> writes.missed(at, write.why());
             case Happening.Routed(var leader) ->
                 say(at, Writes.WHO, "find " + leader.map(InstanceId::value).orElse("nobody to write to"));
             case Happening.BecameWritable now -> say(at, now.instance(), Facts.writable(now));
@@ -121,6 +131,7 @@ public final class Story implements History.Listener {
             case Happening.CommandAnswered answered -> say(at, OPERATOR, Facts.answered(answered));
             case Happening.Built() -> say(at, TRIAL, "the cluster is whole");
             case Happening.FaultBegan(var fault, var on) -> mark(at, Mark.FAULT, FAULT, Facts.began(fault, on));
+            case Happening.FaultEnded(var fault, var _) when fault.lasts().isZero() -> {}
             case Happening.FaultEnded(var fault, var on) -> mark(at, Mark.FAULT, FAULT, Facts.over(fault, on));
             case Happening.Healed() -> mark(at, Mark.FAULT, TRIAL, "no fault is left; now all has to come right");
             case Happening.TrialEnded() -> say(at, TRIAL, "ends");
@@ -129,7 +140,7 @@ public final class Story implements History.Listener {
 
     /** Lines so far, with what came of the trial put in where it happened. */
     public List<String> tell(TrialResult result) {
-        writes.end().ifPresent(lines::add);
+        writes.end();
         var all = new ArrayList<>(lines);
         result.outages().forEach(outage -> outage(all, outage));
         result.losses().forEach(loss -> all.add(Line.of(loss.atNanos(), Mark.OUTAGE, Writes.WHO, Facts.loss(loss))));
@@ -190,11 +201,12 @@ public final class Story implements History.Listener {
 
     /** Of reports only what stands in an agent's way, when that changes. */
     private void heard(long at, String who, AgentReport report) {
-        var obstacle = report.obstacle().orElse("");
-        var before = obstacles.put(report.instance(), obstacle);
-        if (!obstacle.isEmpty() && !obstacle.equals(before)) {
-            say(at, who, "hears from %s: %s".formatted(report.instance(), obstacle));
-        }
+        report.obstacle().ifPresent(obstacle -> {
+            var now = new Obstacle(obstacle, at);
+            if (!now.repeats(obstacles.put(report.instance(), now))) {
+                say(at, who, "hears from %s: %s".formatted(report.instance(), obstacle));
+            }
+        });
     }
 
     private void say(long at, InstanceId who, String text) {

@@ -1,62 +1,98 @@
 package io.matriarch.simulator.story;
 
+import io.matriarch.simulator.sla.Outages;
 import io.matriarch.simulator.story.Line.Mark;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** Sums up what clients see of their writes, as long as it stays the same. */
+/**
+ * Sums up what clients see of their writes: a line for as long as one server acknowledges them, and one for each time that none does. A client
+ * that tries a standby on its way to the leader, while writes get through, is worth no line of its own.
+ */
 final class Writes {
 
     static final String WHO = "clients";
 
-    private final TreeMap<String, Integer> reasons = new TreeMap<>();
-    private String going = "";
-    private int count;
-    private long sinceNanos;
-    private long lastNanos;
+    private static final long PAUSE_NANOS =
+            Duration.ofMillis(Outages.LEAST_MILLIS).toNanos();
 
-    /** A write was acknowledged; the line that ends what was before, when that was something else. */
-    Optional<Line> acknowledged(long atNanos, String by) {
-        return next(atNanos, by, "");
+    /** Writes that ended alike. */
+    private static final class Row {
+        private int count;
+        private long sinceNanos;
+        private long lastNanos;
+
+        void add(long atNanos) {
+            sinceNanos = count++ == 0 ? atNanos : sinceNanos;
+            lastNanos = atNanos;
+        }
+
+        Line line(String how, String more) {
+            var text = count == 1
+                    ? "1 write " + how
+                    : String.format(
+                            Locale.ROOT,
+                            "%,d writes %s within %s",
+                            count,
+                            how,
+                            Amounts.seconds(Duration.ofNanos(lastNanos - sinceNanos)));
+            return Line.of(lastNanos, Mark.PLAIN, WHO, text + more);
+        }
+    }
+
+    private final Consumer<Line> lines;
+    private final TreeMap<String, Integer> reasons = new TreeMap<>();
+    private String server = "";
+    private Row acknowledged = new Row();
+
+    /** Since the last that was acknowledged. */
+    private Row missed = new Row();
+
+    /** How many were missed between those that were acknowledged. */
+    private int strays;
+
+    Writes(Consumer<Line> lines) {
+        this.lines = lines;
+    }
+
+    void acknowledged(long atNanos, String by) {
+        if (by.equals(server) && atNanos - acknowledged.lastNanos <= PAUSE_NANOS) {
+            strays += missed.count;
+            forgetMissed();
+        } else {
+            end();
+        }
+        server = by;
+        acknowledged.add(atNanos);
     }
 
     /** A write was not acknowledged. */
-    Optional<Line> missed(long atNanos, String why) {
-        return next(atNanos, "", why);
+    void missed(long atNanos, String why) {
+        missed.add(atNanos);
+        reasons.merge(why, 1, Integer::sum);
     }
 
-    private Optional<Line> next(long atNanos, String by, String why) {
-        var ended = count > 0 && !going.equals(by) ? end() : Optional.<Line>empty();
-        if (count == 0) {
-            sinceNanos = atNanos;
-            going = by;
+    /** Tells what was so far. */
+    void end() {
+        if (acknowledged.count > 0) {
+            var more = strays == 0 ? "" : String.format(Locale.ROOT, "; tries in vain between them: %,d", strays);
+            lines.accept(acknowledged.line("acknowledged by " + server, more));
         }
-        count++;
-        lastNanos = atNanos;
-        if (!why.isEmpty()) {
-            reasons.merge(why, 1, Integer::sum);
+        if (missed.count > 0) {
+            lines.accept(missed.line("not acknowledged", ": " + why()));
         }
-        return ended;
+        acknowledged = new Row();
+        strays = 0;
+        forgetMissed();
     }
 
-    /** What was so far; empty when nothing was. */
-    Optional<Line> end() {
-        if (count == 0) {
-            return Optional.empty();
-        }
-        var number = count == 1 ? "1 write" : String.format(Locale.ROOT, "%,d writes", count);
-        var within = count == 1 ? "" : " within " + Amounts.seconds(Duration.ofNanos(lastNanos - sinceNanos));
-        var text = going.isEmpty()
-                ? "%s not acknowledged%s: %s".formatted(number, within, why())
-                : "%s acknowledged by %s%s".formatted(number, going, within);
-        var line = Line.of(lastNanos, Mark.PLAIN, WHO, text);
+    private void forgetMissed() {
+        missed = new Row();
         reasons.clear();
-        count = 0;
-        return Optional.of(line);
     }
 
     /** Most often heard first, three at most. */

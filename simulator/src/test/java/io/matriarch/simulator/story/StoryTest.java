@@ -82,6 +82,23 @@ class StoryTest {
         assertThat(early.tell(result())).hasSize(5).last().asString().contains("the last write before an outage");
     }
 
+    @Test
+    void saysInOneLineThatWritesGetThroughWhileAClientTriesStandbys() {
+        for (var write = 0; write <= 50; write++) {
+            story.on(seconds(write / 10.0), new Happening.WriteAcknowledged(write, PG1, FIRST, new Lsn(write), 0));
+            if (write % 10 == 5) {
+                story.on(seconds(write / 10.0), new Happening.WriteFailed(write, "read-only", 0));
+            }
+        }
+        story.on(seconds(6), new Happening.WriteUnknown(51, "nobody answers", 0));
+        story.on(seconds(7), new Happening.WriteAcknowledged(52, PG1, FIRST, new Lsn(52), 0));
+        assertThat(story.tell(result()))
+                .startsWith(
+                        "    5.0000   clients         51 writes acknowledged by pg-sim-1 within 5.000 s; tries in vain between them: 5",
+                        "    6.0000   clients         1 write not acknowledged: nobody answers (1)",
+                        "    7.0000   clients         1 write acknowledged by pg-sim-1");
+    }
+
     private static void failover(Story story) {
         story.on(seconds(10), new Happening.Built());
         for (var write = 0; write < 1_204; write++) {
