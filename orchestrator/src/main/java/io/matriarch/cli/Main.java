@@ -88,6 +88,7 @@ public final class Main implements Runnable {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(ClusterName.class, named(ClusterName::new))
                 .registerConverter(InstanceId.class, named(InstanceId::parse))
+                .setParameterExceptionHandler((mistake, _) -> onMistake(shell, mistake))
                 .setExecutionExceptionHandler((failure, command, parsed) -> onFailure(shell, failure))
                 .execute(args);
     }
@@ -112,6 +113,19 @@ public final class Main implements Runnable {
             new EventsCommand(shell),
             new ReplayCommand(shell),
         };
+    }
+
+    /** What is wrong has to stay on the screen, so the whole help is shown only to who has not named a command. */
+    private static int onMistake(Shell shell, CommandLine.ParameterException mistake) {
+        var command = mistake.getCommandLine();
+        shell.err().println(mistake.getMessage());
+        if (CommandLine.UnmatchedArgumentException.printSuggestions(mistake, shell.err())
+                || command.getParent() != null) {
+            shell.err().printf("See '%s --help'.%n", command.getCommandSpec().qualifiedName());
+        } else {
+            command.usage(shell.err());
+        }
+        return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
     private static int onFailure(Shell shell, Exception failure) throws Exception {

@@ -198,6 +198,14 @@ class CommandLineTest {
     }
 
     @Test
+    void saysWhatIsWrongWithoutBuryingItUnderTheHelp() {
+        assertThat(matriarch("list", "--output", "xml").err().lines())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("--output", "xml"),
+                        last -> assertThat(last).isEqualTo("See 'matriarch list --help'."));
+    }
+
+    @Test
     void letsNoNameReachTheTerminalRaw() {
         var result = matriarch("list", "pg\u001b[2J");
         assertThat(result.exitCode()).isEqualTo(2);
