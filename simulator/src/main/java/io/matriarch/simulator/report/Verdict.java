@@ -25,6 +25,10 @@ final class Verdict {
         var sentences = new ArrayList<String>();
         sentences.add(howItEnded(tally, figures));
         sentences.addAll(promises(tally));
+        if (settings.pgRpoBytes() == 0 && settings.leastNodes() == 2) {
+            sentences.add(
+                    "With pg_rpo 0 and two instances, writes wait for as long as either is away: it takes three to keep pg_rto.");
+        }
         return String.join(" ", sentences);
     }
 

@@ -32,8 +32,8 @@ public final class ReportPage {
         }
         FaultSection.write(page, report.faults());
         report.live().ifPresent(live -> LiveSection.write(page, live));
-        mutants(page, report);
         SeedSection.worst(page, report.worst());
+        mutants(page, report);
         if (report.run().trials() > 0) {
             SeedSection.exclusions(page, report.exclusions());
             SeedSection.excuses(page, report.excuses());
@@ -205,11 +205,16 @@ public final class ReportPage {
     }
 
     private static void mutants(Markup page, Report report) {
-        if (report.mutants().isEmpty()) {
-            return;
-        }
         page.open("section").leaf("h2", "Mutants");
         page.leaf("p", "Known bugs, planted one at a time: a simulator that does not notice them proves nothing.");
+        if (report.mutants().isEmpty()) {
+            page.open("p")
+                    .text("None was planted in this run. They have a report of their own: ")
+                    .leaf("code", "matriarch simulate --mutants --out DIR")
+                    .close();
+            page.close();
+            return;
+        }
         Tables.open(page, "Planted bugs", "bug", "", "seeds it took", "noticed by");
         for (var mutant : report.mutants()) {
             var caught = mutant.caught() && mutant.exercised();
