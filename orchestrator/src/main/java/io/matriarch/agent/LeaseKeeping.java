@@ -132,9 +132,13 @@ final class LeaseKeeping {
         call(turn, new LeaseCall.Release(handle));
     }
 
-    /** It is killed because another shall or may lead: should that take long, for its disk stands still, its lease runs out. */
+    /**
+     * It is killed because another shall or may lead: should that take long, for its disk stands still, its lease runs out. So the pause between two
+     * tries counts as well, for a lease may last longer than a try.
+     */
     private static boolean isBeingEnded(Turn turn) {
-        return turn.duty.kill().isPresent() && (!turn.isToLead() || Resignation.isDue(turn));
+        var isBeingKilled = turn.duty.kill().isPresent() || !turn.hasCome(turn.duty.killNotBefore());
+        return isBeingKilled && (!turn.isToLead() || Resignation.isDue(turn));
     }
 
     /** A leader for whom others vouch has outlived its lease: it shows the key again as soon as etcd lets it. */
@@ -326,9 +330,11 @@ final class LeaseKeeping {
                 turn.holding = turn.holding.releaseAgain(turn.in(UNKNOWN_RETRY));
                 var expired =
                         turn.holding.untilNanos() + turn.config.lease().margin().toNanos();
-                if (turn.holding.handle().isPresent() && turn.now - expired >= 0) {
+                turn.holding.handle().filter(_ -> turn.hasCome(expired)).ifPresent(lease -> {
                     end(turn);
-                }
+                    // An etcd that comes back refreshes every lease, so this one is given back all the same.
+                    turn.holding = turn.holding.unanswered(lease);
+                });
             }
         }
     }

@@ -135,6 +135,25 @@ class FencingTest {
         assertThat(world.holder).isEmpty();
     }
 
+    /** An etcd that comes back refreshes every lease. */
+    @Test
+    void givesTheKeyBackAlsoWhenEtcdWasAwayForLongerThanTheLease() {
+        var world = leader();
+        world.etcdAnswers = false;
+        world.told(follow(2, false)).runs(Duration.ofSeconds(30));
+        world.etcdAnswers = true;
+        world.runs(Duration.ofSeconds(2));
+        assertThat(world.holder).isEmpty();
+    }
+
+    @Test
+    void letsItsLeaseRunOutWhileItCannotEndTheServerForItsSuccessor() {
+        var world = leader();
+        world.killWorks = false;
+        world.postmasterDies().told(follow(2, false)).runs(TIMINGS.lease().ttl());
+        assertThat(world.report().authority()).isZero();
+    }
+
     @Test
     void givesTheKeyBackOnlyWhenTheServerIsStopped() {
         var world = leader().slow(ServerWork.Stop.class);

@@ -86,7 +86,7 @@ public final class Checkers implements History.Listener {
                 new OrdersAreCarriedOut(scene, verdicts),
                 new StandbySetsAreLeftBehind(scene, verdicts),
                 new DebtsAreInherited(verdicts),
-                new KeysAreGivenBack(scene, verdicts),
+                new KeysAreGivenBack(scene, verdicts, bounds.rto()),
                 new SufferingIsTold(scene, verdicts),
                 new SilenceIsNoticed(scene, verdicts),
                 new InactionIsExplained(scene, verdicts),

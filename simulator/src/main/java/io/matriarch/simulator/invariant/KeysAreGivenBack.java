@@ -23,18 +23,16 @@ final class KeysAreGivenBack implements Checker {
     /** An agent that has just begun has to find out first what there is. */
     private static final long SOON_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /**
-     * Who could not reach etcd for as long as a lease lasts takes it for run out, and etcd may have refreshed it since: then it lasts once more.
-     */
-    private static final long ONCE_MORE_NANOS = Duration.ofSeconds(15).toNanos();
-
     private final Scene scene;
     private final Verdicts verdicts;
     private final Set<InstanceId> giveWay = new TreeSet<>();
     private final Set<InstanceId> ended = new TreeSet<>();
+    private final long ttlNanos;
+    private long takenNanos;
     private long sinceNanos;
 
-    KeysAreGivenBack(Scene scene, Verdicts verdicts) {
+    KeysAreGivenBack(Scene scene, Verdicts verdicts, Duration rto) {
+        this.ttlNanos = Terms.of(rto).lease().ttl().toNanos();
         this.scene = scene;
         this.verdicts = verdicts;
     }
@@ -58,7 +56,10 @@ final class KeysAreGivenBack implements Checker {
             }
         } else if (happening instanceof BecameWritable became) {
             ended.remove(became.instance());
-        } else if (happening instanceof AgentStarted || happening instanceof KeyTaken) {
+        } else if (happening instanceof KeyTaken) {
+            takenNanos = atNanos;
+            sinceNanos = atNanos;
+        } else if (happening instanceof AgentStarted) {
             sinceNanos = atNanos;
         }
     }
@@ -67,7 +68,7 @@ final class KeysAreGivenBack implements Checker {
         if (giveWay.contains(holder)
                 && ended.contains(holder)
                 && scene.agentSinceNanos(holder).isPresent()
-                && scene.troubles().felt(atNanos, ONCE_MORE_NANOS).stream()
+                && scene.troubles().felt(atNanos, aftermathNanos(holder)).stream()
                         .noneMatch(trouble -> disturbs(trouble, holder))) {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
@@ -75,6 +76,11 @@ final class KeysAreGivenBack implements Checker {
                     "%s shall not lead, its server has ended, and for %d s it has not given the leader key back"
                             .formatted(holder, SOON_NANOS / 1_000_000_000));
         }
+    }
+
+    /** A later agent may know nothing of a lease that had run out by the clock, and that etcd has refreshed since: then it lasts once more. */
+    private long aftermathNanos(InstanceId holder) {
+        return SOON_NANOS + (scene.agentSinceNanos(holder).orElseThrow() > takenNanos ? ttlNanos : 0);
     }
 
     /** Whether it may not know yet, cannot tell etcd, or cannot end what is left of its server. */

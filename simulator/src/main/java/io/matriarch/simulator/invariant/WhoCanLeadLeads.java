@@ -13,6 +13,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.CommandGiven;
 import io.matriarch.simulator.history.Happening.StandbysRecorded;
@@ -43,7 +44,9 @@ final class WhoCanLeadLeads implements Checker {
     WhoCanLeadLeads(Scene scene, Verdicts verdicts, Duration rto) {
         this.scene = scene;
         this.verdicts = verdicts;
-        this.rtoNanos = rto.toNanos();
+        // A shorter one is promised for single faults only: what it takes to replace an orchestrator does not follow
+        // it.
+        this.rtoNanos = Math.max(rto.toNanos(), Bounds.USUAL.rto().toNanos());
     }
 
     @Override
@@ -161,8 +164,7 @@ final class WhoCanLeadLeads implements Checker {
     /** Whether nobody might lead, or nobody would notice, because of that. */
     static boolean holdsUp(Scene scene, Trouble trouble) {
         return switch (trouble.fault()) {
-            // Who waits for its disk cannot be killed, and keeps the leader key until that has been tried for long.
-            case Fault.FsyncStalled _ -> scene.holder().filter(trouble::hits).isPresent();
+
             // It leads a standby cluster, and nobody can tell it to accept writes.
             case Fault.CutFromOrchestrators _ ->
                 scene.outside().isPresent()

@@ -96,12 +96,12 @@ class WhoCanLeadLeadsTest {
     }
 
     @Test
-    void asksNobodyToLeadWhileOneThatWaitsForItsDiskHasTheKey() {
+    void noticesThatOneThatWaitsForItsDiskKeepsTheKey() {
         twoFaults(new Fault.CutFromPeers(Target.LEADER), new Fault.FsyncStalled(Target.LEADER))
                 .hearsStandby(B, 100)
                 .at(42)
                 .hearsStandby(C, 100)
-                .keeps(RULE);
+                .violates(RULE, "could lead");
     }
 
     @Test
