@@ -158,7 +158,7 @@ public final class AgentDecider {
                         .value(),
                 goal.relay().map(Assignment.Relay::address).orElse(goal.leaderAddress()),
                 goal.leaderPort(),
-                goal.quorum() ? Optional.of(goal.epoch()) : Optional.empty());
+                goal.nameEpoch());
     }
 
     /**

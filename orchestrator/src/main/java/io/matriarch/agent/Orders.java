@@ -22,7 +22,7 @@ final class Orders {
             // The shell has answered it, with its version and build.
             case ToAgent.Hello _ -> {}
             case ToAgent.Configure(var config) -> configure(turn, channel, config);
-            case ToAgent.Assign(var assignment) -> assign(turn, channel, assignment);
+            case ToAgent.Assign(var assignment) -> assign(turn, channel, underItsName(turn, assignment));
             case ToAgent.Perform perform -> perform(turn, channel, perform);
             case ToAgent.Consider(var appeal) -> Failsafe.asked(turn, appeal);
             case ToAgent.Confirm(var appeal, var by) -> Failsafe.confirmed(turn, appeal, by);
@@ -68,6 +68,12 @@ final class Orders {
      */
     private static boolean isSucceeded(Turn turn, long channel) {
         return turn.channels.contains(channel) && turn.channels.getLast() != channel;
+    }
+
+    private static Assignment underItsName(Turn turn, Assignment assignment) {
+        return assignment instanceof Assignment.Follow follow
+                ? turn.pledge.assignment().map(follow::after).orElse(follow)
+                : assignment;
     }
 
     private static void assign(Turn turn, long channel, Assignment assignment) {

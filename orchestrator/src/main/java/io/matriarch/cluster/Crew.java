@@ -168,8 +168,7 @@ final class Crew {
             return true;
         }
         var before = Optional.ofNullable(assignments.get(id));
-        var relayed = Relays.asSoonAsTheyFollow(state, wanted.get(), before, seen);
-        var next = Counted.asLongAsNeeded(relayed, before, seen);
+        var next = Relays.asSoonAsTheyFollow(state, wanted.get(), before, seen);
         if (!next.equals(assignments.put(id, next))) {
             tell(id, new NodeSupervisor.Assign(next));
         }

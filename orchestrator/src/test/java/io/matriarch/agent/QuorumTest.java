@@ -8,6 +8,7 @@ import static io.matriarch.agent.AgentWorld.leadCounting;
 import static io.matriarch.agent.AgentWorld.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -161,6 +162,25 @@ class QuorumTest {
         world.links = List.of(link(OTHER, 2, 5000), link(THIRD, 2, 5000));
         world.runs(Duration.ofSeconds(5));
         assertThat(inForce(world)).containsExactly(BOTH);
+    }
+
+    @Test
+    void aStandbyKeepsTheNameByWhichItWasCountedUntilTheEpochIsOver() {
+        var counted = new Assignment.Follow(
+                new Epoch(2), OTHER, AgentWorld.OTHER_ADDRESS, 5432, true, Optional.of(AgentWorld.SYSTEM), true);
+        var world = new AgentWorld().runningStandby().attached().told(counted).settles();
+        world.told(AgentWorld.follow(2))
+                .settles()
+                .agentRestarts()
+                .attached()
+                .told(AgentWorld.follow(2))
+                .settles();
+        assertThat(world.state.server().following()).hasValueSatisfying(leader -> {
+            assertThat(leader.epoch()).contains(new Epoch(2));
+            assertThat(leader.onlyAsPrimary()).isTrue();
+        });
+        assertThat(world.told(AgentWorld.follow(3)).settles().state.server().following())
+                .contains(AgentWorld.UPSTREAM);
     }
 
     @Test

@@ -168,7 +168,7 @@ public interface PostgresServer extends AutoCloseable {
     /**
      * Where to stream, clone and rewind from.
      *
-     * @param epoch whose acknowledgements it counts; absent when it counts none
+     * @param epoch whose acknowledgements it counts, or did earlier in that epoch; absent otherwise
      * @param onlyAsPrimary whether nothing is to be streamed from it while it is a standby. A standby that nobody can tell of the next leader
      *     goes on looking for its last one. That one may follow another by then, on a timeline of the same number that forked off elsewhere, and
      *     PostgreSQL would write its WAL over what is there

@@ -97,6 +97,29 @@ class QuorumIT {
         }
     }
 
+    /** As after the cluster was declared async. */
+    @Test
+    void aStandbyThatKeepsItsNameIsCountedStillAndCanLeadAlone() {
+        try (var herd = following(2, FIRST)) {
+            count(herd, 1, FIRST, true, 2);
+            var standby = herd.member(2).server();
+            Herd.assertDone(standby.follow(upstream(herd, 1, FIRST).asPrimary()));
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(
+                                    herd.member(2)
+                                            .query(
+                                                    "SELECT count(*) FROM pg_stat_wal_receiver WHERE conninfo LIKE '%target_session_attrs=primary%'"))
+                            .isEqualTo("1"));
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(acknowledges(herd, 1)).isTrue());
+
+            Herd.assertDone(standby.count(new Epoch(2), StandbySet.NONE, false).outcome());
+            Herd.assertDone(standby.promote(Duration.ofSeconds(10)));
+            assertThat(acknowledges(herd, 2)).isTrue();
+        }
+    }
+
     @Test
     void aStandbyThatComesToLeadUntoldAcknowledgesNothing() {
         try (var herd = following(2, FIRST)) {

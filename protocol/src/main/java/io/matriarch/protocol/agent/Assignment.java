@@ -101,6 +101,7 @@ public sealed interface Assignment {
      * @param handover whether a leader that is well gives way for that, and clients wait for its end
      * @param unlessBack whether the last leader is replaced because it was thought lost: then it is heard first, should it accept writes again.
      *     Whoever was chosen would lack them
+     * @param counted whether the leader has counted acknowledgements earlier in this epoch; said by nobody, the agent keeps it in mind
      */
     record Follow(
             Epoch epoch,
@@ -114,7 +115,8 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Relay> source,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handover,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unlessBack)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unlessBack,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> counted)
             implements Assignment {
 
         /** Follow a leader that waits for nobody. */
@@ -149,46 +151,56 @@ public sealed interface Assignment {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
 
-        /** The same of a leader that counts acknowledgements. */
-        public Follow counted() {
-            return with(true, relay, source, shared, handover, unlessBack);
+        /**
+         * The same for who was told {@code earlier} before. A name that carries the epoch is kept as long as that lasts: only the leader knows when it
+         * has ceased to count by it, and until then its writes would wait for who streams under another.
+         */
+        public Follow after(Assignment earlier) {
+            var wasCounted = earlier instanceof Follow last && last.nameEpoch().equals(Optional.of(epoch));
+            return wasCounted && !quorum ? with(Optional.of(true), relay, source, shared, handover, unlessBack) : this;
+        }
+
+        /** The epoch that its name carries ({@link StandbyName}); empty where it streams under its plain one. */
+        public Optional<Epoch> nameEpoch() {
+            return quorum || counted.orElse(false) ? Optional.of(epoch) : Optional.empty();
         }
 
         /** The same, where a leader gives way to that one. */
         public Follow atHandover() {
-            return with(quorum, relay, source, shared, Optional.of(true), unlessBack);
+            return with(counted, relay, source, shared, Optional.of(true), unlessBack);
         }
 
         /** The same to the last leader, which was thought lost. */
         public Follow asThoughtLost() {
-            return with(quorum, relay, source, shared, handover, Optional.of(true));
+            return with(counted, relay, source, shared, handover, Optional.of(true));
         }
 
         /** The same of a leader that has so much of the old one's WAL. */
         public Follow having(Optional<SharedWal> wal) {
-            return with(quorum, relay, source, wal, handover, unlessBack);
+            return with(counted, relay, source, wal, handover, unlessBack);
         }
 
         /** The same by way of a standby. */
         public Follow by(Relay other) {
-            return with(quorum, Optional.of(other), source, shared, handover, unlessBack);
+            return with(counted, Optional.of(other), source, shared, handover, unlessBack);
         }
 
         /** The same from the leader itself. */
         public Follow directly() {
-            return with(quorum, Optional.empty(), source, shared, handover, unlessBack);
+            return with(counted, Optional.empty(), source, shared, handover, unlessBack);
         }
 
         /** The same, and spare the leader a copy. */
         public Follow copying(Relay other) {
-            return with(quorum, relay, Optional.of(other), shared, handover, unlessBack);
+            return with(counted, relay, Optional.of(other), shared, handover, unlessBack);
         }
 
         private Follow with(
-                boolean counts,
+                Optional<Boolean> named,
                 Optional<Relay> via,
                 Optional<Relay> from,
                 Optional<SharedWal> wal,
@@ -201,12 +213,13 @@ public sealed interface Assignment {
                     leaderPort,
                     leaderReady,
                     system,
-                    counts,
+                    quorum,
                     via,
                     from,
                     wal,
                     gentle,
-                    late);
+                    late,
+                    named);
         }
     }
 

@@ -103,7 +103,7 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
     }
 
     private void told(InstanceId instance, Upstream upstream) {
-        if (upstream.epoch().isPresent()) {
+        if (upstream.epoch().isPresent() && !upstream.onlyAsPrimary()) {
             counted.add(instance);
         } else {
             counted.remove(instance);
