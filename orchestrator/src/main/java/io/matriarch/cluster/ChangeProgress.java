@@ -199,6 +199,8 @@ final class ChangeProgress {
         var isSaid = change.affirmedAt()
                 .flatMap(then -> seen.affirmedAt().filter(last -> last > then))
                 .filter(_ -> seen.recordedEpoch().isBefore(change.epoch()))
+                // A successor that was given up before may have said so itself, in the epoch of that try.
+                .filter(_ -> !seen.isHeldBy(change.to()))
                 .isPresent();
         return isSaid
                 && state.suspicion().isPresent()

@@ -248,7 +248,7 @@ public final class FailoverPolicy {
                 .filter(s -> s.restartOrdered() || s.isLastTried(leader.instance()))
                 .isPresent();
         var lost = hasNoData();
-        if (WithoutEtcd.isEverybody(leader, seen)) {
+        if (WithoutEtcd.isEverybody(state, leader, seen)) {
             return tried || lost
                     ? waitForEtcd(evidence)
                     : restart("etcd does not answer, so nobody else could lead", evidence);
@@ -281,10 +281,25 @@ public final class FailoverPolicy {
                     Need.FRESH_REPORTS);
         }
         if (!mayRestartInPlace()) {
-            return leadAgain(evidence, complete, "its own disk has more WAL than any standby that could be tried");
+            return whenItCannotStart(stopped, evidence)
+                    .orElseGet(() -> leadAgain(
+                            evidence, complete, "its own disk has more WAL than any standby that could be tried"));
         }
         return new Assessment.RestartLeader(
                 "no standby has all of its WAL, so it is restarted where it is", evidence, complete.verdicts());
+    }
+
+    /** A leader that does not reach etcd gets no leader key: it is tried only when nobody else is near enough, of all who can be heard. */
+    private Optional<Assessment> whenItCannotStart(LeaderCondition.Stopped stopped, List<Evidence> evidence) {
+        if (!WithoutEtcd.isOnlyTheLeader(leader, seen)) {
+            return Optional.empty();
+        }
+        var why = "PostgreSQL of the leader stopped, and cannot start while its agent does not reach etcd";
+        if (now.isBefore(seen.startedAt().plus(timings.silence()))) {
+            return Optional.of(wait(ASKING, why, evidence, Need.FRESH_REPORTS));
+        }
+        return Optional.of(promoteBest(evidence, stopped.seenAt(), why))
+                .filter(other -> !(other instanceof Assessment.Refuse));
     }
 
     private static Assessment restart(String why, List<Evidence> evidence) {
@@ -358,7 +373,7 @@ public final class FailoverPolicy {
         var since = attached.isAfter(suspected) ? attached : suspected;
         var patience = patience(unhealthy);
         if (!now.isBefore(since.plus(patience))) {
-            if (WithoutEtcd.isEverybody(leader, seen)) {
+            if (WithoutEtcd.isEverybody(state, leader, seen)) {
                 return waitForEtcd(evidence(unhealthy));
             }
             return promoteBest(
@@ -367,7 +382,7 @@ public final class FailoverPolicy {
                     hasFailedToBePromoted()
                             ? "the leader could not be promoted"
                             : patience.isZero()
-                                    ? "the leader's lease is over, and its PostgreSQL was killed and cannot end"
+                                    ? "the leader's lease is over, and its PostgreSQL was killed and has not ended yet"
                                     : "the leader's agent is there and PostgreSQL did not become well in %d s"
                                             .formatted(patience.toSeconds()));
         }
@@ -385,7 +400,8 @@ public final class FailoverPolicy {
             case NO_ROOM -> timings.silence();
             case COMMITS_HANG, DESERTED -> timings.restart().dividedBy(2);
             case ENDING -> isLeaseLongOver() ? Duration.ZERO : timings.restart();
-            case SILENT, ON_ITS_WAY -> hasFailedToBePromoted() ? Duration.ZERO : timings.restart();
+            case SILENT -> hasFailedToBePromoted() ? Duration.ZERO : timings.hanging();
+            case ON_ITS_WAY -> hasFailedToBePromoted() ? Duration.ZERO : timings.restart();
         };
     }
 

@@ -60,6 +60,14 @@ public record Timings(
         return of(ClusterSettings.defaults().withBounds(rto, ClusterSettings.DEFAULT_RPO_BYTES));
     }
 
+    /**
+     * How long a leader may leave its agent without an answer before it is replaced: as long as a restart may take, but no longer than a lease
+     * lasts. It has yet to be ended after that, within the same {@code pg_rto}.
+     */
+    Duration hanging() {
+        return restart.compareTo(lease.ttl()) < 0 ? restart : lease.ttl();
+    }
+
     private Timings forQuorum() {
         return new Timings(lease, QUORUM_SILENCE, QUORUM_SILENCE, QUORUM_EVIDENCE_WAIT, promotion, demotion, restart);
     }

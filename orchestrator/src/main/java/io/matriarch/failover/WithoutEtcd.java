@@ -14,10 +14,16 @@ final class WithoutEtcd {
 
     /**
      * Whether etcd answers neither the leader's agent nor this orchestrator: then nobody could take the leader key, and who is told to
-     * would only be in the way of the leader.
+     * would only be in the way of the leader. An agent that has just been started has not found that out yet; those know it whom the last one
+     * has asked.
      */
-    static boolean isEverybody(Leadership leader, Observations seen) {
-        return seen.key() instanceof LeaderKey.Unknown
+    static boolean isEverybody(ClusterState state, Leadership leader, Observations seen) {
+        return seen.key() instanceof LeaderKey.Unknown && isAnybodyBound(state, leader, seen);
+    }
+
+    /** Whether etcd answers this orchestrator, and has not answered the leader's agent for as long as its lease lasted. */
+    static boolean isOnlyTheLeader(Leadership leader, Observations seen) {
+        return seen.key() instanceof LeaderKey.Absent
                 && appeal(seen.node(leader.instance())).isPresent();
     }
 
