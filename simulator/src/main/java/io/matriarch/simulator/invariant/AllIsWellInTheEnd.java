@@ -159,7 +159,7 @@ final class AllIsWellInTheEnd implements Checker {
                 ofTheTimeline(leader, truth, complaints);
                 ofTheJournal(state, leader, complaints);
             });
-            truth.view().ifPresent(view -> ofTheList(view, complaints));
+            truth.view().ifPresent(view -> ofTheList(atNanos, view, complaints));
             streaming.stream()
                     .filter(truth::hasLeftover)
                     .forEach(id -> complaints.add("%s keeps the data that its copy has replaced".formatted(id)));
@@ -232,7 +232,7 @@ final class AllIsWellInTheEnd implements Checker {
         }
     }
 
-    private void ofTheList(ClusterView view, List<String> complaints) {
+    private void ofTheList(long atNanos, ClusterView view, List<String> complaints) {
         var mayWait =
                 scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.ParametersChanged);
         var epoch = view.state().epoch();
@@ -245,9 +245,17 @@ final class AllIsWellInTheEnd implements Checker {
                     || !row.epoch().equals(epoch)
                     || (!row.note().equals(note)
                             && !mayWait
+                            && !(row.note().equals(Optional.of("converge")) && isAtItsSlots(atNanos, row.instance()))
                             && !(leads && view.state().paused()))) {
                 complaints.add("it is listed so: " + row);
             }
         }
+    }
+
+    /** Whether a standby has begun to look through its slots so lately that the list may show it. */
+    private boolean isAtItsSlots(long atNanos, InstanceId instance) {
+        return !scene.isWritable(instance)
+                && atNanos - slotsSeenTo.getOrDefault(instance, 0L)
+                        < Duration.ofSeconds(1).toNanos();
     }
 }

@@ -43,7 +43,7 @@ final class CandidatesHaveTime implements Checker {
     private final Map<String, Long> begun = new HashMap<>();
 
     private final Map<InstanceId, Long> writableSince = new HashMap<>();
-    private final Map<String, Long> heldUntil = new HashMap<>();
+    private final Map<String, Long> ledUntil = new HashMap<>();
 
     CandidatesHaveTime(Scene scene, Disks disks, Verdicts verdicts) {
         this.scene = scene;
@@ -57,7 +57,8 @@ final class CandidatesHaveTime implements Checker {
         switch (happening) {
             case JournalRead(var orchestrator) -> begun.put(orchestrator, atNanos);
             case BecameWritable became -> writableSince.put(became.instance(), atNanos);
-            case KeyGone(var holder, var _, var _) -> heldUntil.put(holder, atNanos);
+            case KeyGone(var holder, var _, var _) -> ledUntil.put(holder, atNanos);
+            case Happening.CeasedToBeWritable(var leader, var _) -> ledUntil.put(leader.value(), atNanos);
             case EventPersisted persisted -> {
                 decisions.on(atNanos, persisted.event());
                 if (persisted.event() instanceof FailoverAbandoned
@@ -119,7 +120,7 @@ final class CandidatesHaveTime implements Checker {
                 .filter(id -> !id.equals(candidate))
                 .noneMatch(id -> scene.isHolder(id)
                         || scene.writable().contains(id)
-                        || decisions.lastNanos() - heldUntil.getOrDefault(id.value(), -A_MOMENT_AGO_NANOS)
+                        || decisions.lastNanos() - ledUntil.getOrDefault(id.value(), -A_MOMENT_AGO_NANOS)
                                 < A_MOMENT_AGO_NANOS
                         || !disks.end(candidate).isAtLeast(disks.end(id)));
     }

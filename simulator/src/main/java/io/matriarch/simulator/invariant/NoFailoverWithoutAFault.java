@@ -93,7 +93,10 @@ final class NoFailoverWithoutAFault implements Checker {
     private boolean mayLookUnwell(long atNanos) {
         return scene.troubles().all().stream()
                 .filter(trouble -> isFelt(trouble, atNanos))
-                .anyMatch(trouble -> trouble.fault() instanceof Fault.OnNodes || isAReason(trouble, Optional.empty()));
+                .anyMatch(trouble -> trouble.fault() instanceof Fault.OnNodes
+                        // Agents hang up on the one that came first, which takes its time to be back.
+                        || trouble.fault() instanceof Fault.TwoOrchestrators
+                        || isAReason(trouble, Optional.empty()));
     }
 
     private boolean isOrdered(long atNanos) {

@@ -220,6 +220,11 @@ final class Scene {
         return instance.equals(robbed);
     }
 
+    /** Whose turn it is: who holds the leader key, or did until somebody deleted it by hand. */
+    Optional<InstanceId> rightful() {
+        return holder().or(() -> Optional.ofNullable(robbed));
+    }
+
     /** When somebody last deleted the leader key by hand. */
     long keyDeletedNanos() {
         return deletedNanos;

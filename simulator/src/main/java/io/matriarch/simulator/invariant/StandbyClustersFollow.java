@@ -2,6 +2,7 @@ package io.matriarch.simulator.invariant;
 
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.PromotionStarted;
@@ -69,7 +70,7 @@ final class StandbyClustersFollow implements Checker {
                 && declared) {
             violated(atNanos, started.leader() + " is promoted, and the cluster is declared to be a standby");
         }
-        if (!scene.isBuilt() || isFollowing()) {
+        if (!scene.isBuilt() || isFollowing(atNanos)) {
             followedNanos = atNanos;
         } else if (atNanos - Math.max(followedNanos, scene.troubles().lastStirNanos()) > rtoNanos) {
             judge(atNanos);
@@ -77,8 +78,18 @@ final class StandbyClustersFollow implements Checker {
         }
     }
 
-    private boolean isFollowing() {
+    /** It accepts no writes, so it goes on without the key. */
+    private Optional<InstanceId> leaderCutFromEtcd(long atNanos) {
+        return scene.journal()
+                .flatMap(ClusterState::leader)
+                .map(Leadership::instance)
+                .filter(leader -> scene.troubles().felt(atNanos, 0).stream()
+                        .anyMatch(trouble -> trouble.fault() instanceof Fault.CutFromEtcd && trouble.hits(leader)));
+    }
+
+    private boolean isFollowing(long atNanos) {
         return scene.holder()
+                .or(() -> leaderCutFromEtcd(atNanos))
                 .map(streams::get)
                 .filter(upstream -> !isMember(upstream))
                 .isPresent();

@@ -20,12 +20,6 @@ final class Windows {
     /** How long a server may take to end once its agent kills it, at the most. */
     private static final long KILL_NANOS = SECOND / 2;
 
-    /**
-     * The clock of a machine that stood still has not counted that, so its agent learns from etcd, with the next keepalive, that its
-     * lease is over. The time of a kill comes on top.
-     */
-    private static final long AWAKE_NANOS = SECOND + KILL_NANOS;
-
     /** So long that agent may first wait for the answer to a keepalive that it had sent before. */
     private static final long OLD_ANSWER_NANOS = 2 * SECOND;
 
@@ -94,6 +88,7 @@ final class Windows {
         var promoted = promotionsByHand(instance, atNanos);
         return !promoted.isEmpty()
                 && (promoted.getLast().isFelt(atNanos, SEEN_NANOS)
+                        || asksNobody(instance, atNanos)
                         || scene.troubles().all().stream()
                                 .anyMatch(trouble -> keepsFromLooking(trouble)
                                         && trouble.hits(instance)
@@ -177,7 +172,7 @@ final class Windows {
         return scene.troubles().all().stream()
                 .anyMatch(trouble -> trouble.fault() instanceof Fault.MachineStalled
                         && trouble.hits(instance)
-                        && trouble.isFelt(atNanos, OLD_ANSWER_NANOS + AWAKE_NANOS));
+                        && trouble.isFelt(atNanos, OLD_ANSWER_NANOS + awakeNanos()));
     }
 
     /** Whether the deadman was killed while the agent was gone or frozen, or shortly before, so that nobody replaced it. */
@@ -192,8 +187,7 @@ final class Windows {
 
     /** Whether {@code instance} is writable in such a window while it is another's turn. */
     boolean isOutOfTurn(InstanceId instance, long atNanos) {
-        return !scene.isHolder(instance)
-                && scene.holder().isPresent()
+        return scene.rightful().filter(leader -> !leader.equals(instance)).isPresent()
                 && lapse(instance, atNanos).isPresent();
     }
 
@@ -203,13 +197,21 @@ final class Windows {
      */
     private boolean isFeltAwake(Trouble stall, InstanceId instance, long atNanos) {
         var authority = lease.ttl().minus(lease.margin()).toNanos() + KILL_NANOS;
-        return stall.isFelt(atNanos, AWAKE_NANOS)
+        return stall.isFelt(atNanos, awakeNanos())
                 || (stall.isFelt(atNanos, authority)
                         && (asksNobody(instance, atNanos)
                                 || scene.troubles().all().stream()
                                         .anyMatch(trouble -> keepsFromEtcd(trouble, instance)
-                                                && trouble.beganNanos() <= stall.endedNanos() + AWAKE_NANOS
-                                                && trouble.isFelt(atNanos, AWAKE_NANOS))));
+                                                && trouble.beganNanos() <= stall.endedNanos() + awakeNanos()
+                                                && trouble.isFelt(atNanos, awakeNanos()))));
+    }
+
+    /**
+     * The clock of a machine that stood still has not counted that, so its agent learns from etcd, with the next keepalive, that its
+     * lease is over. The time of a kill comes on top.
+     */
+    private long awakeNanos() {
+        return Math.max(SECOND, lease.renewEvery().toNanos()) + KILL_NANOS;
     }
 
     /** Whether the agent of {@code instance} is gone, has just been started, or is frozen. */
@@ -221,7 +223,7 @@ final class Windows {
                         .anyMatch(trouble -> trouble.fault() instanceof Fault.AgentFrozen
                                 && trouble.hits(instance)
                                 && trouble.beganNanos() > since.get()
-                                && trouble.isFelt(atNanos, AWAKE_NANOS));
+                                && trouble.isFelt(atNanos, awakeNanos()));
     }
 
     /** Whether {@code instance} may ask etcd in vain. */
