@@ -47,6 +47,14 @@ class WithoutEtcdTest {
                         outage -> assertThat(outage.total()).isBetween(Duration.ofSeconds(16), Duration.ofSeconds(40)));
     }
 
+    /** The leader has to stop for a moment, when there is neither etcd nor an orchestrator. */
+    @Test
+    void writesDoNotWaitForEtcdWhenAnotherOrchestratorFindsQuorumModeJustLeft() {
+        assertThat(run("async-declared-and-orchestrator-replaced").outages())
+                .singleElement()
+                .satisfies(outage -> assertThat(outage.total()).isLessThan(Duration.ofSeconds(3)));
+    }
+
     private TrialResult run(String name) {
         var plan = Corpus.named(name).orElseThrow();
         try (var trial = new Trial(AkkaRuntime.create())) {
