@@ -273,7 +273,7 @@ public final class FailoverPolicy {
                             .formatted(best.get().instance()),
                     evidence);
         }
-        if (isWorthWaitingForStandbys(stopped)) {
+        if (isWorthWaitingForStandbys(stopped) || isWorthHearingAll()) {
             return wait(
                     ASKING,
                     "PostgreSQL of the leader stopped; the standbys are asked how much of its WAL they have",
@@ -281,25 +281,18 @@ public final class FailoverPolicy {
                     Need.FRESH_REPORTS);
         }
         if (!mayRestartInPlace()) {
-            return whenItCannotStart(stopped, evidence)
-                    .orElseGet(() -> leadAgain(
-                            evidence, complete, "its own disk has more WAL than any standby that could be tried"));
+            return leadAgain(evidence, complete, "its own disk has more WAL than any standby that could be tried");
         }
         return new Assessment.RestartLeader(
                 "no standby has all of its WAL, so it is restarted where it is", evidence, complete.verdicts());
     }
 
-    /** A leader that does not reach etcd gets no leader key: it is tried only when nobody else is near enough, of all who can be heard. */
-    private Optional<Assessment> whenItCannotStart(LeaderCondition.Stopped stopped, List<Evidence> evidence) {
-        if (!WithoutEtcd.isOnlyTheLeader(leader, seen)) {
-            return Optional.empty();
-        }
-        var why = "PostgreSQL of the leader stopped, and cannot start while its agent does not reach etcd";
-        if (now.isBefore(seen.startedAt().plus(timings.silence()))) {
-            return Optional.of(wait(ASKING, why, evidence, Need.FRESH_REPORTS));
-        }
-        return Optional.of(promoteBest(evidence, stopped.seenAt(), why))
-                .filter(other -> !(other instanceof Assessment.Refuse));
+    /** A leader that does not reach etcd may not get the key. An orchestrator that has just begun hears first whether another has all its WAL. */
+    private boolean isWorthHearingAll() {
+        return WithoutEtcd.isOnlyTheLeader(leader, seen)
+                && now.isBefore(seen.startedAt().plus(timings.silence()))
+                && state.instances().keySet().stream()
+                        .anyMatch(id -> seen.node(id).word().isEmpty());
     }
 
     private static Assessment restart(String why, List<Evidence> evidence) {

@@ -12,13 +12,10 @@ import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.testing.Scene;
@@ -267,39 +264,17 @@ class FailoverPolicyTest {
                 .satisfies(refuse -> assertThat(refuse.reason()).contains("33553920 bytes behind"));
     }
 
-    /** The leader has more WAL than all others, and a failover from it was given up. */
-    private static Scene theOldLeaderWouldBeNext(String endOfWal) {
-        var scene = aCluster().after(Duration.ofSeconds(60));
-        var operation = new OperationId("given-up");
-        var at = scene.now();
-        return scene.happened(new FailoverStarted(
-                        operation,
-                        new Epoch(2),
-                        Optional.of(instance(1)),
-                        instance(3),
-                        "",
-                        at,
-                        at,
-                        List.of(),
-                        List.of(),
-                        at))
-                .happened(new FailoverAbandoned(operation, new Epoch(2), instance(3), "", at))
+    @Test
+    void hearsTheStandbysBeforeItTurnsToALeaderThatDoesNotReachEtcd() {
+        var scene = aCluster()
+                .anotherOrchestratorStarts()
                 .leaseRunsOut()
-                .stopped(1, endOfWal)
+                .attached(1)
                 .after(A_MOMENT)
-                .cutOffStandbyAt(2, "0/3000400")
-                .cutOffStandbyAt(3, "0/3000300");
-    }
-
-    @Test
-    void passesOverAnOldLeaderThatDoesNotReachEtcd() {
-        assertPromotes(theOldLeaderWouldBeNext("0/3000500"), 1);
-        assertPromotes(theOldLeaderWouldBeNext("0/3000500").appealing(1, appeal()), 2);
-    }
-
-    @Test
-    void triesAnOldLeaderThatDoesNotReachEtcdWhenNobodyElseIsNearEnough() {
-        assertPromotes(theOldLeaderWouldBeNext("0/5000000").appealing(1, appeal()), 1);
+                .stopped(1, "0/3000500")
+                .appealing(1, appeal());
+        assertWaits(scene, "asking-standbys");
+        assertPromotes(scene.attached(2).after(A_MOMENT).cutOffStandbyAt(2, "0/3000500"), 2);
     }
 
     private static Appeal appeal() {
