@@ -10,6 +10,7 @@ import io.matriarch.simulator.history.Happening.KeyGone;
 import io.matriarch.simulator.history.Happening.KeyTaken;
 import io.matriarch.simulator.history.Happening.Told;
 import io.matriarch.simulator.history.Trouble;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -23,9 +24,6 @@ final class MembersPromise implements Checker {
 
     /** So long it is asked over and over before that is too long. */
     private static final long PATIENCE_NANOS = 3 * SECOND;
-
-    /** So long a former leader may take its lease for valid, should nobody have told it. */
-    private static final long MAY_STILL_LEAD_NANOS = 15 * SECOND;
 
     /** It is asked each second. After a longer pause it is asked anew, and may not have heard the last one. */
     private static final long PAUSE_NANOS = 2 * SECOND;
@@ -43,7 +41,11 @@ final class MembersPromise implements Checker {
     private final Map<InstanceId, Appeal> promised = new HashMap<>();
     private final Map<InstanceId, Long> ledUntilNanos = new HashMap<>();
 
-    MembersPromise(Scene scene, Verdicts verdicts) {
+    /** So long a former leader may take its lease for valid, should nobody have told it. */
+    private final long mayStillLeadNanos;
+
+    MembersPromise(Scene scene, Verdicts verdicts, Duration rto) {
+        this.mayStillLeadNanos = Terms.leaseLongOverNanos(rto);
         this.scene = scene;
         this.verdicts = verdicts;
     }
@@ -98,11 +100,11 @@ final class MembersPromise implements Checker {
     private boolean mayThinkThatItLeads(long atNanos, InstanceId instance) {
         var ledUntil = ledUntilNanos.get(instance);
         return ledUntil != null
-                && (atNanos - ledUntil <= MAY_STILL_LEAD_NANOS
+                && (atNanos - ledUntil <= mayStillLeadNanos
                         || scene.troubles().all().stream()
                                 .anyMatch(trouble -> trouble.fault() instanceof Fault.MachineStalled
                                         && trouble.hits(instance)
-                                        && trouble.isFelt(atNanos, MAY_STILL_LEAD_NANOS)));
+                                        && trouble.isFelt(atNanos, mayStillLeadNanos)));
     }
 
     /** Whether it may not hear the question, or cannot write down what it promises. */

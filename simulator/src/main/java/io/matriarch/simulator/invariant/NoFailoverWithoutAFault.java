@@ -150,9 +150,14 @@ final class NoFailoverWithoutAFault implements Checker {
                         .flatMap(state -> state.instances().keySet().stream())
                         .filter(other -> !leader.equals(Optional.of(other)))
                         .filter(other -> scene.troubles().all().stream()
-                                .anyMatch(trouble -> trouble.hits(other) && isFelt(trouble, atNanos)))
+                                .anyMatch(trouble -> mayKeepFromStreaming(trouble, other) && isFelt(trouble, atNanos)))
                         .count()
                 > 1;
+    }
+
+    /** WAL that is taken from the leader is gone for whoever has to connect again. */
+    private static boolean mayKeepFromStreaming(Trouble trouble, InstanceId standby) {
+        return trouble.hits(standby) || trouble.fault() instanceof Fault.WalRemoved;
     }
 
     /** What nobody could act on while it was felt is acted on afterwards: it is felt for as long as that would be. */

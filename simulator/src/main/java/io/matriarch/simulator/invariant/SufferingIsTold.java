@@ -18,13 +18,14 @@ final class SufferingIsTold implements Checker {
 
     private static final long SEEN_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** Etcd is missed only when a lease would have run out. */
-    private static final long MISSED_NANOS = Duration.ofSeconds(15).toNanos();
-
     private final Scene scene;
     private final Verdicts verdicts;
 
-    SufferingIsTold(Scene scene, Verdicts verdicts) {
+    /** Etcd is missed only when a lease would have run out. */
+    private final long missedNanos;
+
+    SufferingIsTold(Scene scene, Verdicts verdicts, Duration rto) {
+        this.missedNanos = Terms.leaseLongOverNanos(rto);
         this.scene = scene;
         this.verdicts = verdicts;
     }
@@ -44,7 +45,7 @@ final class SufferingIsTold implements Checker {
         if (trouble.fault() instanceof Fault.HostCrashed
                 && !leads
                 && scene.keyChangedNanos() < trouble.beganNanos()
-                && atNanos - trouble.beganNanos() > MISSED_NANOS
+                && atNanos - trouble.beganNanos() > missedNanos
                 && instance.membership() == Membership.JOINED) {
             violated(atNanos, "the host of %s is gone, and it is not said to be lost".formatted(instance.id()));
         }
@@ -71,7 +72,7 @@ final class SufferingIsTold implements Checker {
                 && lastedNanos > SEEN_NANOS) {
             return Optional.of(Ailment.CONNECTIONS_EXHAUSTED);
         }
-        if (fault instanceof Fault.CutFromEtcd && lastedNanos > MISSED_NANOS) {
+        if (fault instanceof Fault.CutFromEtcd && lastedNanos > missedNanos) {
             return Optional.of(
                     leads && scene.outside().isEmpty() ? Ailment.WITHOUT_ETCD : Ailment.OUT_OF_REACH_OF_ETCD);
         }

@@ -43,6 +43,7 @@ final class SwitchoversAreGivenUp implements Checker {
     private final Scene scene;
     private final Verdicts verdicts;
     private final long demotionNanos;
+    private final long withoutKeyNanos;
     private final SortedMap<InstanceId, Long> lastStreamed = new TreeMap<>();
     private Optional<Switchover> underWay = Optional.empty();
     private long stepNanos;
@@ -54,6 +55,9 @@ final class SwitchoversAreGivenUp implements Checker {
     SwitchoversAreGivenUp(Scene scene, Verdicts verdicts, Duration rto) {
         this.scene = scene;
         this.verdicts = verdicts;
+        this.withoutKeyNanos = Math.max(
+                NOTICED_NANOS,
+                Terms.of(rto).silence().multipliedBy(2).plusSeconds(1).toNanos());
         this.demotionNanos = Terms.of(rto).demotion().toNanos() + NOTICED_NANOS;
     }
 
@@ -148,7 +152,7 @@ final class SwitchoversAreGivenUp implements Checker {
     }
 
     private boolean isKeyLost(long atNanos) {
-        return scene.holder().isEmpty() && atNanos - Math.max(stepNanos, scene.keyChangedNanos()) > NOTICED_NANOS;
+        return scene.holder().isEmpty() && atNanos - Math.max(stepNanos, scene.keyChangedNanos()) > withoutKeyNanos;
     }
 
     private void violated(long atNanos, String what) {

@@ -33,6 +33,11 @@ final class Terms {
         return of(new Bounds(rto, Bounds.USUAL.rpoBytes()));
     }
 
+    /** By when everybody has drawn his conclusions from a lease that is not renewed: half as long again, and no sooner than with the default. */
+    static long leaseLongOverNanos(Duration rto) {
+        return Math.max(seconds(15).toNanos(), of(rto).lease().ttl().toNanos() * 3 / 2);
+    }
+
     private static double within(double least, double wanted, double most) {
         return Math.min(Math.max(wanted, least), most);
     }
