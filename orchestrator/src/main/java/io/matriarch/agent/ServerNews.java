@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
+import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.List;
@@ -131,14 +132,24 @@ final class ServerNews {
      */
     private static boolean areSlotsInDoubt(Turn turn, PostgresReport report) {
         var server = turn.server;
+        var somebodyLeft = report.standbys().size() < server.seen().standbys().size();
         if (server.mayWrite()) {
             var settled = server.gatheredNanos() + GATHERING.toNanos();
-            return WalKeeping.isDivided(turn.config.members())
-                    && turn.hasCome(settled)
-                    && server.convergedNanos() - settled < 0;
+            return (somebodyLeft && hasServedAFormerMember(turn))
+                    || (WalKeeping.isDivided(turn.config.members())
+                            && turn.hasCome(settled)
+                            && server.convergedNanos() - settled < 0);
         }
-        return report.standbys().size() < server.seen().standbys().size()
-                || turn.hasCome(server.convergedNanos() + SLOTS_SEEN_TO.toNanos());
+        return somebodyLeft || turn.hasCome(server.convergedNanos() + SLOTS_SEEN_TO.toNanos());
+    }
+
+    /** The slot of one that was removed cannot be dropped before PostgreSQL has noticed that it is gone. */
+    private static boolean hasServedAFormerMember(Turn turn) {
+        return turn.server.seen().standbys().stream()
+                .map(StandbyLink::applicationName)
+                .filter(name ->
+                        turn.config.members().stream().noneMatch(member -> StandbyName.isOf(member.instance(), name)))
+                .anyMatch(name -> StandbyName.isIn(turn.config.instance().cluster(), name));
     }
 
     /** Whether somebody has come to stream from a primary, or left, on whom it depends for whom that keeps WAL. */

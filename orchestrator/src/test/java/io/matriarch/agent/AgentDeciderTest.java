@@ -14,10 +14,12 @@ import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -365,5 +367,21 @@ class AgentDeciderTest {
 
     private static long done(AgentWorld world, Class<? extends Action> kind) {
         return world.actions.stream().filter(kind::isInstance).count();
+    }
+
+    /** Its slot could not be dropped while it was in use. */
+    @Test
+    void looksThroughItsSlotsOnceAFormerMemberStreamsNoMore() {
+        assertThat(worksAfterItHasLeft("pg-test-9")).containsExactly("Converge");
+        assertThat(worksAfterItHasLeft(AgentWorld.OTHER.value())).isEmpty();
+        assertThat(worksAfterItHasLeft("pg-test-elsewhere-1")).isEmpty();
+    }
+
+    private static List<String> worksAfterItHasLeft(String standby) {
+        var world = new AgentWorld().attached().told(AgentWorld.bootstrap(1)).settles();
+        world.links = List.of(AgentWorld.link(InstanceId.parse(standby), 1, 100));
+        world.runs(Duration.ofSeconds(1)).forgetsActions();
+        world.links = List.of();
+        return world.runs(Duration.ofSeconds(1)).works();
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.agent;
 
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
@@ -21,5 +22,10 @@ public final class StandbyName {
     public static boolean isOf(InstanceId instance, String name) {
         var plain = instance.value();
         return name.startsWith(plain) && (name.length() == plain.length() || name.charAt(plain.length()) == '@');
+    }
+
+    /** Whether it is the name of any instance that this cluster could have, in whatever epoch. */
+    public static boolean isIn(ClusterName cluster, String name) {
+        return name.matches(cluster + "-[0-9]+(@[0-9]+)?");
     }
 }
