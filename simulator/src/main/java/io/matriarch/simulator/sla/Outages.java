@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outages of a trial, from the history alone: every time in which no client got a write through, since the cluster was first whole, that
@@ -56,6 +57,7 @@ public final class Outages {
     private boolean isStandby;
 
     private long lastAcknowledgedNanos;
+    private @Nullable InstanceId lastBy;
 
     /** Whether a leader may acknowledge alone by what is recorded of its standbys: in quorum mode, until the first of them have to. */
     private boolean asksNobody;
@@ -135,20 +137,25 @@ public final class Outages {
     }
 
     private void onAcknowledged(long atNanos, InstanceId by) {
-        if (built && (atNanos - lastAcknowledgedNanos > LEAST_NANOS || (!marks.isEmpty() && isNew(by.value())))) {
+        if (built && (atNanos - lastAcknowledgedNanos > LEAST_NANOS || hasTakenOver(by))) {
             all.add(split(atNanos, by.value()));
         }
         lastAcknowledgedNanos = atNanos;
+        lastBy = by;
         askedNobody = asksNobody;
         if (!marks.isEmpty()) {
             forget();
         }
     }
 
-    /** Whether that server has become writable since the last write. */
-    private boolean isNew(String server) {
-        return marks.stream()
-                .anyMatch(mark -> mark.step() == Step.WRITABLE && mark.who().equals(server));
+    /** From another server, or from itself by a restart. That a real one is writable may be seen only after its first write. */
+    private boolean hasTakenOver(InstanceId server) {
+        return !marks.isEmpty() && has(server.equals(lastBy) ? Step.START_BEGUN : Step.WRITABLE, server.value());
+    }
+
+    /** Whether that server has taken that step since the last write. */
+    private boolean has(Step step, String server) {
+        return marks.stream().anyMatch(mark -> mark.step() == step && mark.who().equals(server));
     }
 
     /** What led to earlier writes is over, but for what was noticed and is not settled yet. */
@@ -159,7 +166,7 @@ public final class Outages {
 
     /** From when on it was only for clients to find {@code server}. */
     private long ready(String server, long endNanos) {
-        if (isNew(server)) {
+        if (has(Step.WRITABLE, server)) {
             return last(Step.WRITABLE, server, endNanos, endNanos);
         }
         return scope.isOfTheWays(lastAcknowledgedNanos, endNanos)

@@ -207,4 +207,14 @@ class OutagesTest {
                 .acknowledged(8_200, A);
         assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 1_000, 7_000, 0, 100));
     }
+
+    @Test
+    void countsOnceWhereItIsSeenLateThatAServerIsWritable() {
+        at(0, new Happening.Built())
+                .acknowledged(100, A)
+                .acknowledged(900, B)
+                .writable(905, B)
+                .acknowledged(910, B);
+        assertThat(outages.all()).hasSize(1);
+    }
 }
