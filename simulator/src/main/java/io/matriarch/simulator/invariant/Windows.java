@@ -32,9 +32,6 @@ final class Windows {
     /** So long it takes an agent that sees its deadman die until there is another. */
     private static final long REPLACED_NANOS = SECOND;
 
-    /** So long after a clock runs right again what was reckoned by the wrong one may still hold. */
-    private static final long RECKONED_WRONG_NANOS = 6 * SECOND;
-
     /** So long it takes an agent that looks at its standby twice a second to see that this was promoted, and to kill it. */
     private static final long SEEN_NANOS = SECOND + KILL_NANOS;
 
@@ -69,7 +66,7 @@ final class Windows {
                 }
                 if (trouble.fault() instanceof Fault.ClockRate(var _, var rate)
                         && !isCoveredByTheMargin(rate)
-                        && trouble.isFelt(atNanos, RECKONED_WRONG_NANOS)) {
+                        && trouble.isFelt(atNanos, reckonedWrongNanos())) {
                     return Optional.of("clock slower than the margin covers");
                 }
             }
@@ -244,6 +241,12 @@ final class Windows {
                 || fault instanceof Fault.EtcdLeaderChanged
                 || fault instanceof Fault.NetworkLossy
                 || fault instanceof Fault.NetworkSlow;
+    }
+
+    /** So long after a clock runs right again what was reckoned by the wrong one may still hold. */
+    private long reckonedWrongNanos() {
+        return Math.max(
+                6 * SECOND, lease.ttl().minus(lease.margin().multipliedBy(2)).toNanos());
     }
 
     /** Whether by a clock of that rate, too, PostgreSQL is killed before etcd's lease runs out. */

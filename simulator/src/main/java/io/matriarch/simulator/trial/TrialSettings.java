@@ -111,6 +111,8 @@ public record TrialSettings(
 
     /** The plan that {@code profile} draws for a seed. */
     public FaultPlan draw(Profile profile, long seed) {
-        return profile.draw(seed, leastNodes, mostNodes, room());
+        var room = room();
+        return profile.draw(
+                seed, leastNodes, mostNodes, room.compareTo(PlannedFault.LATEST) < 0 ? room : PlannedFault.LATEST);
     }
 }

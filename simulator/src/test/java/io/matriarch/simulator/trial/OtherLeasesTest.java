@@ -8,6 +8,7 @@ import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,14 @@ class OtherLeasesTest {
                         .as("seed %d", seed)
                         .isEmpty();
             }
+        }
+    }
+
+    @Test
+    void plansCanBeDrawnForTheLongestRto() {
+        var settings = TrialSettings.defaults(Calibration.shipped()).withBounds(Duration.ofHours(1), 0);
+        for (var seed = 1; seed <= SEEDS; seed++) {
+            assertThat(settings.draw(Profile.named("swarm"), seed).faults()).isNotEmpty();
         }
     }
 }
