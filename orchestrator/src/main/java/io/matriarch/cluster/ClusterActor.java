@@ -18,6 +18,7 @@ import akka.persistence.typed.javadsl.ReplyEffect;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.failover.Assessment.Need;
+import io.matriarch.failover.Deposed;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -393,7 +394,11 @@ public final class ClusterActor
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));
             direct(state);
-            var every = ClusterReactions.isAllWell(state, seen) ? TICK_IN_PEACE : TICK_EVERY;
+            var allWell = ClusterReactions.isAllWell(state, seen);
+            if (!allWell) {
+                Deposed.toBeFenced(state, seen).forEach(id -> crew.fenceDeposed(id, clock.instant()));
+            }
+            var every = allWell ? TICK_IN_PEACE : TICK_EVERY;
             if (!every.equals(tickEvery)) {
                 tick(every);
             }

@@ -39,6 +39,9 @@ final class Crew {
     /** A host that says at once that it cannot be done is not asked over and over. */
     private static final Duration FENCE_AGAIN_AFTER = Duration.ofSeconds(1);
 
+    /** Each fence cuts short the start of an agent, which would end the server as well, and no write waits for this one. */
+    private static final Duration FENCE_DEPOSED_AGAIN_AFTER = Duration.ofSeconds(30);
+
     /** An agent that has not read by then what is declared may have heard something older since. */
     private static final Duration REMIND_AFTER = Duration.ofSeconds(5);
 
@@ -248,8 +251,17 @@ final class Crew {
 
     /** Kills PostgreSQL of {@code id} over SSH; once at a time, and not at once again when that has just failed. */
     void fence(InstanceId id, Instant now) {
+        fence(id, now, FENCE_AGAIN_AFTER);
+    }
+
+    /** As {@link #fence}, of one that has been replaced already. */
+    void fenceDeposed(InstanceId id, Instant now) {
+        fence(id, now, FENCE_DEPOSED_AGAIN_AFTER);
+    }
+
+    private void fence(InstanceId id, Instant now, Duration pause) {
         var pausing = Optional.ofNullable(fenceFailures.get(id))
-                .filter(failed -> now.isBefore(failed.plus(FENCE_AGAIN_AFTER)) && !now.isBefore(failed))
+                .filter(failed -> now.isBefore(failed.plus(pause)) && !now.isBefore(failed))
                 .isPresent();
         if (supervisors.containsKey(id) && !pausing && fencing.add(id)) {
             tell(id, new NodeSupervisor.Fence());

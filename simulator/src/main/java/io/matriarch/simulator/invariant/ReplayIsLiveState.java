@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Replaying the journal gives the live state, and every action outside was in the journal before:
@@ -48,7 +49,7 @@ import java.util.Set;
  *   <li>a leader that is replaced because it was thought lost is told so with that, for it may accept writes again;
  *   <li>what a leader without etcd asks is carried only while no change of leader is under way;
  *   <li>no work is ordered, and nobody told to rest, that the journal does not know of;
- *   <li>nobody is fenced who was not suspected in the journal;
+ *   <li>nobody is fenced who was not suspected or replaced in the journal;
  *   <li>events and snapshots are read as they were written;
  *   <li>after each event the state has what the events say by another reading ({@link Chronicle}).
  * </ul>
@@ -59,7 +60,7 @@ final class ReplayIsLiveState implements Checker {
     private static final long CAUGHT_UP_NANOS = Duration.ofSeconds(40).toNanos();
 
     private final Verdicts verdicts;
-    private final Map<Epoch, Decided> decisions = new HashMap<>();
+    private final Map<Epoch, Decided> decisions = new TreeMap<>();
     private final Map<OperationId, Epoch> switchovers = new HashMap<>();
     private final Set<Epoch> revocations = new HashSet<>();
     private final Set<OperationId> works = new HashSet<>();
@@ -151,12 +152,24 @@ final class ReplayIsLiveState implements Checker {
         } else if (happening instanceof Told told) {
             onTold(atNanos, told);
         } else if (happening instanceof FenceBegun(var orchestrator, var instance)) {
-            if (!suspected.contains(instance)) {
+            if (!suspected.contains(instance) && !isDeposed(instance)) {
                 violated(
                         atNanos,
                         "%s fences %s, which is not suspected in the journal".formatted(orchestrator, instance));
             }
         }
+    }
+
+    /** Whether it was to lead once, and another has come to lead since. */
+    private boolean isDeposed(InstanceId instance) {
+        var deposed = false;
+        var chosen = false;
+        for (var decided : decisions.values()) {
+            var itself = decided.leader.equals(instance);
+            chosen |= itself;
+            deposed = !itself && (deposed || (chosen && decided.completed));
+        }
+        return deposed;
     }
 
     private void onEvent(ClusterEvent event) {

@@ -1,0 +1,61 @@
+package io.matriarch.failover;
+
+import static io.matriarch.testing.Scene.aCluster;
+import static io.matriarch.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.testing.Scene;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DeposedTest {
+
+    /** The host of the first fell silent, and the second leads. */
+    private static Scene replacedUnseen() {
+        var scene = aCluster().hostVanishes(1).after(Duration.ofSeconds(10)).leaseRunsOut();
+        scene.after(Duration.ofMillis(10))
+                .cutOffStandbyAt(2, "0/3000000")
+                .cutOffStandbyAt(3, "0/3000000")
+                .react();
+        scene.leaderKeyHeldBy(2).primaryAt(2, "0/3000000").react();
+        assertThat(scene.state().isLedBy(instance(2))).isTrue();
+        return scene;
+    }
+
+    private static List<InstanceId> toBeFenced(Scene scene) {
+        return Deposed.toBeFenced(scene.state(), scene.seen());
+    }
+
+    @Test
+    void isFencedOnceWhenItsHostIsBackWithoutAnAgent() {
+        var scene = replacedUnseen();
+
+        assertThat(toBeFenced(scene)).isEmpty();
+        assertThat(toBeFenced(scene.agentVanishes(1))).containsExactly(instance(1));
+        assertThat(toBeFenced(scene.fencedOverSsh(1))).isEmpty();
+    }
+
+    @Test
+    void isLeftAloneOnceItWasSeenAsAStandby() {
+        var scene = replacedUnseen().attached(1).standbyAt(1, "0/3000000");
+
+        assertThat(toBeFenced(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)))
+                .isEmpty();
+    }
+
+    @Test
+    void isLeftAloneWhereItMayLeadAgain() {
+        assertThat(toBeFenced(replacedUnseen().agentVanishes(1).etcdFallsSilent()))
+                .isEmpty();
+        assertThat(toBeFenced(replacedUnseen().agentVanishes(1).leaderKeyHeldBy(1, new Epoch(3))))
+                .isEmpty();
+    }
+
+    @Test
+    void isLeftAloneDuringAPause() {
+        assertThat(toBeFenced(replacedUnseen().agentVanishes(1).paused())).isEmpty();
+    }
+}
