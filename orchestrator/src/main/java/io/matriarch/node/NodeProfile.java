@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.ClusterSettings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,5 +38,14 @@ public record NodeProfile(
             List<Member> members,
             LeaseTimings lease) {
         this(instance, address, settings, members, lease, Optional.empty(), false);
+    }
+
+    /**
+     * How long a login for a fence may take before the host counts as unreachable: as long as {@code usual}, but no more than two thirds of a
+     * lease. The lease has been waited for by then, and both have to fit into {@code pg_rto}.
+     */
+    public Duration patienceToFence(Duration usual) {
+        var most = lease.ttl().multipliedBy(2).dividedBy(3);
+        return usual.compareTo(most) < 0 ? usual : most;
     }
 }

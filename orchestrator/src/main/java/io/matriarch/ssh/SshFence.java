@@ -19,7 +19,8 @@ record SshFence(SshSettings settings, AgentInstallation installation, ExecutorSe
     FenceOutcome strike(NodeProfile profile) {
         SshSession session;
         try {
-            session = SshSession.connect(settings, profile.address(), threads);
+            var patience = profile.patienceToFence(settings.connectPatience());
+            session = SshSession.connect(settings.connectingWithin(patience), profile.address(), threads);
         } catch (SshFailure noWay) {
             return new FenceOutcome.Unreachable(noWay.why());
         }

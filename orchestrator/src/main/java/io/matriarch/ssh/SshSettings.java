@@ -44,4 +44,9 @@ public record SshSettings(
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(1));
     }
+
+    SshSettings connectingWithin(Duration patience) {
+        return new SshSettings(
+                user, port, identityFile, knownHostsFile, patience, callPatience, helloPatience, keepAliveEvery);
+    }
 }

@@ -25,6 +25,8 @@ import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestSshd;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -371,6 +373,20 @@ class SshConnectorIT {
     }
 
     @Test
+    void givesASilentHostLessTimeUnderAShortLease() throws IOException {
+        var usual = profile(FIRST);
+        var lease = Timings.of(Timings.SHORTEST_RTO).lease();
+        try (var silent = new ServerSocket(sshd.port(), 1, InetAddress.ofLiteral("127.0.0.2"))) {
+            var address = new NodeAddress(silent.getInetAddress().getHostAddress());
+
+            assertThat(fence(new NodeProfile(FIRST, address, usual.settings(), usual.members(), lease)))
+                    .isInstanceOfSatisfying(
+                            FenceOutcome.Unreachable.class,
+                            outcome -> assertThat(outcome.why()).contains("2000 ms"));
+        }
+    }
+
+    @Test
     void leavesNoThreadBehind() {
         open(FIRST).attached();
         connector.close();
@@ -406,8 +422,12 @@ class SshConnectorIT {
     }
 
     private FenceOutcome fence(InstanceId instance) {
+        return fence(profile(instance));
+    }
+
+    private FenceOutcome fence(NodeProfile profile) {
         var outcome = new CompletableFuture<FenceOutcome>();
-        connector.fence(profile(instance), outcome::complete);
+        connector.fence(profile, outcome::complete);
         return outcome.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     }
 

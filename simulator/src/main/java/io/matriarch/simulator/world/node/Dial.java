@@ -7,7 +7,7 @@ import java.util.Optional;
 /** One attempt to connect to a node and to log in, within the production's patience. */
 final class Dial {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    static final Duration PATIENCE = Duration.ofSeconds(4);
 
     /** TCP, key exchange, login, survey. */
     private static final int ROUND_TRIPS = 8;
@@ -30,18 +30,26 @@ final class Dial {
     private final Way way;
     private final NodeAddress address;
     private final Optional<Node> node;
+    private final Duration patience;
     private final Caller caller;
     private final long limitNanos;
     private int attempts;
 
     /** @param node who has the address; absent when nobody */
-    Dial(VirtualConnector connector, Way way, NodeAddress address, Optional<Node> node, Caller caller) {
+    Dial(
+            VirtualConnector connector,
+            Way way,
+            NodeAddress address,
+            Optional<Node> node,
+            Duration patience,
+            Caller caller) {
+        this.patience = patience;
         this.connector = connector;
         this.way = way;
         this.address = address;
         this.node = node;
         this.caller = caller;
-        limitNanos = way.time().nowNanos() + PATIENCE.toNanos();
+        limitNanos = way.time().nowNanos() + patience.toNanos();
     }
 
     void attempt() {
@@ -51,7 +59,7 @@ final class Dial {
         var there = node.filter(way::reaches);
         if (there.isPresent()) {
             handshake(there.get());
-        } else if (attempts < PAUSES.length) {
+        } else if (attempts < PAUSES.length && way.time().nowNanos() + PAUSES[attempts].toNanos() < limitNanos) {
             way.time().after(PAUSES[attempts++], this::attempt);
         } else {
             giveUp();
@@ -85,7 +93,7 @@ final class Dial {
     private void giveUp() {
         way.time().at(limitNanos, () -> {
             if (!connector.isGone()) {
-                caller.unreachable("connecting to %s took longer than %d ms".formatted(address, PATIENCE.toMillis()));
+                caller.unreachable("connecting to %s took longer than %d ms".formatted(address, patience.toMillis()));
             }
         });
     }

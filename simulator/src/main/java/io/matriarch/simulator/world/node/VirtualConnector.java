@@ -71,7 +71,7 @@ public final class VirtualConnector implements NodeConnector {
                             .note(new Happening.FenceEnded(way.orchestrator().name(), profile.instance(), outcome));
                     listener.accept(outcome);
                 })
-                .strike(profile.address());
+                .strike(profile);
     }
 
     /** The process has died: no listener hears anything more, and nodes see their connections closed as the way lets them. */
@@ -93,9 +93,9 @@ public final class VirtualConnector implements NodeConnector {
 
     // Connections
 
-    /** Connects and logs in, for so long as the production's patience lasts. */
-    void dial(NodeAddress address, Dial.Caller caller) {
-        new Dial(this, way, address, nodes.apply(address), caller).attempt();
+    /** Connects and logs in, within {@code patience}. */
+    void dial(NodeAddress address, Duration patience, Dial.Caller caller) {
+        new Dial(this, way, address, nodes.apply(address), patience, caller).attempt();
     }
 
     /** The connection is there. */

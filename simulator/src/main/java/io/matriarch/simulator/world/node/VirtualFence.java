@@ -1,7 +1,7 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.node.NodeProfile;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,8 +23,8 @@ final class VirtualFence implements Dial.Caller {
         this.listener = listener;
     }
 
-    void strike(NodeAddress address) {
-        connector.dial(address, this);
+    void strike(NodeProfile profile) {
+        connector.dial(profile.address(), profile.patienceToFence(Dial.PATIENCE), this);
     }
 
     @Override

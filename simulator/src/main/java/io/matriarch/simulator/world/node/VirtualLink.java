@@ -193,7 +193,7 @@ final class VirtualLink implements Link, Dial.Caller {
     // Its way to the agent
 
     void live() {
-        connector.dial(profile.address(), this);
+        connector.dial(profile.address(), Dial.PATIENCE, this);
     }
 
     @Override
