@@ -428,7 +428,7 @@ final class ChangeProgress {
         var candidate = change.subject();
         var node = seen.node(candidate);
         var holds = seen.isHeldBy(candidate);
-        if (holds && !seen.deniesToLead(candidate, timings.silence(), now)) {
+        if (holds && (isJustReached(node) || !seen.deniesToLead(candidate, timings.silence(), now))) {
             return Optional.empty();
         }
         var usual = holds
@@ -443,6 +443,11 @@ final class ChangeProgress {
         }
         return Optional.of(
                 "%s did not lead within %d s: %s".formatted(candidate, patience.toSeconds(), obstacle(node)));
+    }
+
+    /** It may hear only now that it shall lead, however long ago that was decided. */
+    private boolean isJustReached(NodeView candidate) {
+        return now.isBefore(candidate.contact().since().plus(timings.silence()));
     }
 
     /**

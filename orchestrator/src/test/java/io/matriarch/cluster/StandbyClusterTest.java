@@ -215,6 +215,19 @@ class StandbyClusterTest {
     }
 
     @Test
+    void aLeaderThatHearsLateOfItsPromotionHasTimeForIt() {
+        var scene =
+                aStandbyClusterOf(OUTSIDE).commanded(declaredWithoutUpstream()).react();
+        scene.hostVanishes(1).after(Duration.ofMinutes(1)).react();
+
+        scene.attached(1).unawareStandbyAt(1, "0/3000000").react();
+        assertThat(scene.recorded().getLast()).isInstanceOf(PromotionStarted.class);
+
+        scene.after(Duration.ofSeconds(2)).unawareStandbyAt(1, "0/3000000").react();
+        assertThat(scene.recorded()).hasAtLeastOneElementOfType(FailoverAbandoned.class);
+    }
+
+    @Test
     void aClusterWithDataOfItsOwnBecomesNoStandby() {
         var settings = Scene.declaration().settings();
         var declared = new ClusterSpec(

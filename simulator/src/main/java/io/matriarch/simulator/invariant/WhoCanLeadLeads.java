@@ -167,7 +167,7 @@ final class WhoCanLeadLeads implements Checker {
 
             // It leads a standby cluster, and nobody can tell it to accept writes.
             case Fault.CutFromOrchestrators _ ->
-                scene.outside().isPresent()
+                (scene.outside().isPresent() || scene.keyEpoch().isBefore(scene.promotedIn()))
                         && scene.holder().filter(trouble::hits).isPresent();
             case Fault.EtcdFrozen _,
                     Fault.EtcdQuorumLost _,
