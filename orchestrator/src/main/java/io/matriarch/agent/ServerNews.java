@@ -24,6 +24,7 @@ final class ServerNews {
 
     private static final Duration KILL_RETRY = Duration.ofMillis(100);
     private static final Duration KILL_AGAIN = Duration.ofMillis(50);
+    private static final Duration COUNT_AGAIN = Duration.ofSeconds(1);
 
     /** A server that ran this long before it fell did not fall because of how it was started. */
     private static final Duration STABLE = Duration.ofSeconds(60);
@@ -502,7 +503,9 @@ final class ServerNews {
                 turn.server = turn.server.with(d -> d.converged = false);
                 fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
             }
-            case ServerWork.Count _, ServerWork.DiscardReplaced _ -> fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
+            // One that ran out of time has had its pause, and writes and slots wait for the next.
+            case ServerWork.Count _ -> fail(turn, reason, undecided ? COUNT_AGAIN : Turn.LONGEST_FOR_CHEAP);
+            case ServerWork.DiscardReplaced _ -> fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
             case ServerWork.Reconfigure _ -> {
                 turn.duty = turn.duty.withReconfigure(true);
                 fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
