@@ -51,8 +51,10 @@ final class Resignation {
                 .isPresent();
     }
 
+    /** A server that answers while its commits hang waits for its disk. It cannot end either, so a whole lease has to run out after this. */
     private static Duration patience(Turn turn) {
-        return turn.timings().restart().multipliedBy(2);
+        var waitsForItsDisk = turn.server.seen().isWritable() && Singing.commitsHang(turn);
+        return turn.timings().restart().multipliedBy(waitsForItsDisk ? 1 : 2);
     }
 
     /**

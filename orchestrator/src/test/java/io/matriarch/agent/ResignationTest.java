@@ -17,6 +17,9 @@ class ResignationTest {
 
     private static final Duration SOON = Duration.ofSeconds(19);
 
+    /** The same for a server that answers and waits for its disk. */
+    private static final Duration SOONER = Duration.ofSeconds(9);
+
     /** What hangs is noticed after two seconds. */
     private static final Duration LATER = Duration.ofSeconds(4);
 
@@ -43,9 +46,12 @@ class ResignationTest {
     }
 
     @Test
-    void soItDoesWhenCommitsHang() {
+    void soItDoesInHalfTheTimeWhenCommitsHang() {
         world.diskCommits = false;
-        world.runs(SOON.plus(LATER));
+        world.runs(SOONER);
+        assertThat(world.works()).isEmpty();
+
+        world.runs(LATER);
         assertThat(world.works()).first().isEqualTo("Kill");
         assertThat(world.holder).isEmpty();
     }
@@ -91,10 +97,10 @@ class ResignationTest {
 
     @Test
     void leavesAServerAloneThatServesAgainInTime() {
-        world.canaryMillis = SOON.toMillis();
+        world.canaryMillis = SOONER.toMillis();
         world.runs(Duration.ofMinutes(2));
         assertThat(world.works()).isEmpty();
-        world.canaryMillis = SOON.plus(LATER).toMillis();
+        world.canaryMillis = SOONER.plus(LATER).toMillis();
         world.runs(Duration.ofMinutes(2));
         assertThat(world.works()).contains("Kill");
     }
