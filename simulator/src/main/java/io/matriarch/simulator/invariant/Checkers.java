@@ -68,6 +68,7 @@ public final class Checkers implements History.Listener {
                 new OneWriterPerSequenceNumber(verdicts),
                 losses,
                 new EndOfWalIsWhatWasFound(verdicts),
+                new RestartsAreAffirmed(scene, verdicts),
                 new WhatIsAcknowledgedIsHeld(scene, disks, rpo, windows, verdicts),
                 new ReplayIsLiveState(verdicts),
                 new ChangesAreTimedRight(scene, verdicts),

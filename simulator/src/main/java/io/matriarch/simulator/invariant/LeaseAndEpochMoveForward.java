@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant;
 
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
@@ -51,13 +52,26 @@ final class LeaseAndEpochMoveForward implements Checker {
         } else if (happening instanceof KeyGone gone) {
             see(atNanos, gone.revision());
         } else if (happening instanceof EventPersisted persisted) {
-            begun(persisted.event())
-                    .filter(epoch -> !scene.recorded().isBefore(epoch))
-                    .ifPresent(epoch -> violated(
-                            atNanos,
-                            "somebody is to lead in epoch %s, and epoch %s is on record"
-                                    .formatted(epoch, scene.recorded())));
+            begun(persisted.event()).ifPresent(epoch -> onBegun(atNanos, epoch));
         }
+    }
+
+    /** Only the failover that a revocation leads to has the epoch of the change before it. */
+    private void onBegun(long atNanos, Epoch epoch) {
+        if (!scene.recorded().isBefore(epoch)) {
+            violated(
+                    atNanos,
+                    "somebody is to lead in epoch %s, and epoch %s is on record".formatted(epoch, scene.recorded()));
+        }
+        scene.journal()
+                .filter(state -> !state.epoch().isBefore(epoch))
+                .filter(state -> state.change()
+                        .filter(change -> change instanceof LeadershipChange.Revocation
+                                && change.epoch().equals(epoch))
+                        .isEmpty())
+                .ifPresent(state -> violated(
+                        atNanos,
+                        "a change begins in epoch %s, and the journal is at epoch %s".formatted(epoch, state.epoch())));
     }
 
     /** The epoch of a change of leaders that begins. */

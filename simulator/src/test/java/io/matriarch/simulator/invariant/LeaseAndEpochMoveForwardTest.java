@@ -43,6 +43,11 @@ class LeaseAndEpochMoveForwardTest {
     }
 
     @Test
+    void noticesTwoChangesInOneEpoch() {
+        Story.ofAWholeCluster().decides(2, A, B).decides(2, A, Story.C).violates(RULE, "the journal is at epoch 2");
+    }
+
+    @Test
     void noticesWhoWouldOverlookAChange() {
         Story.ofAWholeCluster()
                 .happens(new Happening.ChangeOverlooked("/pg/pg-test/leader", "/pg/pg-test/history"))
