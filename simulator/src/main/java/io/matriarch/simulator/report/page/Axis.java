@@ -34,7 +34,8 @@ record Axis(double least, double most, double begin, double length) {
             1_800_000L,
             3_600_000L);
 
-    private static final double CLOSEST = 34;
+    /** A little more than the widest label, such as "256 KiB". */
+    private static final double CLOSEST = 50;
 
     /** An axis for such values, a little wider than they are. */
     static Axis around(long least, long most, double begin, double length) {

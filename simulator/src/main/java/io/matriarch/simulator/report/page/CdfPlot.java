@@ -82,7 +82,16 @@ final class CdfPlot {
         grid(page, ticks);
         curve(page);
         mark(page, "p50", distribution.p50(), 0.5, 8, 14, "start");
-        mark(page, "p99", distribution.p99(), 0.99, -7, 15, "end");
+        var atTheLeft = axis.at(distribution.p99()) < LEFT + 30;
+        // The curve is neither above a mark on its left, nor below it on its right.
+        mark(
+                page,
+                "p99",
+                distribution.p99(),
+                0.99,
+                atTheLeft ? 7 : -8,
+                atTheLeft ? 29 : -4,
+                atTheLeft ? "start" : "end");
         var far = axis.at(distribution.max()) > WIDTH - RIGHT - 40;
         mark(page, "worst", distribution.max(), 1, far ? 2 : 7, far ? 29 : 15, far ? "end" : "start");
         page.close();
