@@ -127,13 +127,13 @@ final class CdfPlot {
                 px(WIDTH - RIGHT - x),
                 "height",
                 px(HEIGHT - TOP - BOTTOM));
-        line(page, "bound", x, TOP - 8, x, HEIGHT - BOTTOM);
+        line(page, "bound", x, TOP - 13, x, HEIGHT - BOTTOM);
         var nearEdge = x > WIDTH - 60;
         text(
                 page,
                 "bound-label",
                 nearEdge ? WIDTH - RIGHT : x,
-                TOP - 13,
+                TOP - 18,
                 nearEdge ? "end" : x < LEFT + 50 ? "start" : "middle",
                 words.boundName() + " " + said(bound));
     }
