@@ -3,7 +3,6 @@ package io.matriarch.agent;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -17,13 +16,23 @@ final class Resignation {
 
     private Resignation() {}
 
-    /** Keeps in mind since when the leader has served nobody. */
+    /** Keeps in mind when the leader will have served nobody for long enough. */
     static void watch(Turn turn) {
-        var since = turn.server.uselessSince();
-        var useless = mayBeInTheWay(turn) && !serves(turn);
-        if (useless != since.isPresent()) {
-            turn.server = turn.server.with(d -> d.uselessSince = useless ? Optional.of(turn.now) : Optional.empty());
+        var next = mayBeInTheWay(turn) && !serves(turn) ? Optional.of(moment(turn)) : Optional.<Long>empty();
+        if (!next.equals(turn.server.resignsAt())) {
+            turn.server = turn.server.with(d -> d.resignsAt = next);
         }
+    }
+
+    /**
+     * A server that answers while its commits hang waits for its disk. It may not end either, and then a whole lease has to run out: so it has half
+     * the time. That holds also once it was killed, and answers no more.
+     */
+    private static long moment(Turn turn) {
+        var half = turn.timings().restart().toNanos();
+        long moment = turn.server.resignsAt().orElse(turn.now + 2 * half);
+        var waitsForItsDisk = turn.server.seen().isWritable() && Singing.commitsHang(turn);
+        return waitsForItsDisk && !turn.hasCome(moment) && turn.isDue(moment - half) ? turn.now : moment;
     }
 
     private static boolean mayBeInTheWay(Turn turn) {
@@ -45,16 +54,10 @@ final class Resignation {
     /** Whether it is to make room now. */
     static boolean isDue(Turn turn) {
         return turn.server
-                .uselessSince()
-                .filter(since -> turn.isDue(since + patience(turn).toNanos()))
+                .resignsAt()
+                .filter(turn::isDue)
                 .filter(_ -> standsStill(turn) && isReplaceable(turn))
                 .isPresent();
-    }
-
-    /** A server that answers while its commits hang waits for its disk. It cannot end either, so a whole lease has to run out after this. */
-    private static Duration patience(Turn turn) {
-        var waitsForItsDisk = turn.server.seen().isWritable() && Singing.commitsHang(turn);
-        return turn.timings().restart().multipliedBy(waitsForItsDisk ? 1 : 2);
     }
 
     /**

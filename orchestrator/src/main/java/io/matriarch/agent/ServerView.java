@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * @param gatheredNanos when it came to lead, or somebody last came to stream from it or left on whom it depends for whom it keeps WAL
  * @param affirmed whether etcd was told since it went down that this instance leads on, or did not answer
  * @param bidden whether the orchestrator has decided something else since it went down: that is its word on what follows a crash
- * @param uselessSince since when it leads and serves nobody, as far as that matters ({@link Resignation})
+ * @param resignsAt when a leader that serves nobody is to make room ({@link Resignation})
  * @param sinceNanos when it came up, or went down
  * @param appliedNanos when a standby was last seen to apply WAL, or to have none to apply
  * @param trustFrom observations with a lower id were ordered before the last thing that was done to the server
@@ -56,7 +56,7 @@ record ServerView(
         long gatheredNanos,
         boolean affirmed,
         boolean bidden,
-        Optional<Long> uselessSince,
+        Optional<Long> resignsAt,
         long sinceNanos,
         long appliedNanos,
         long trustFrom) {
@@ -188,7 +188,7 @@ record ServerView(
         long gatheredNanos;
         boolean affirmed;
         boolean bidden;
-        Optional<Long> uselessSince;
+        Optional<Long> resignsAt;
         long sinceNanos;
         long appliedNanos;
         long trustFrom;
@@ -213,7 +213,7 @@ record ServerView(
             gatheredNanos = view.gatheredNanos;
             affirmed = view.affirmed;
             bidden = view.bidden;
-            uselessSince = view.uselessSince;
+            resignsAt = view.resignsAt;
             sinceNanos = view.sinceNanos;
             appliedNanos = view.appliedNanos;
             trustFrom = view.trustFrom;
@@ -240,7 +240,7 @@ record ServerView(
                     gatheredNanos,
                     affirmed,
                     bidden,
-                    uselessSince,
+                    resignsAt,
                     sinceNanos,
                     appliedNanos,
                     trustFrom);
