@@ -105,7 +105,8 @@ class StreamingIT {
             Herd.assertDone(herd.member(3).server().follow(last));
             Eventually.asserting(
                     Herd.LIMIT, () -> assertThat(herd.member(3).log()).contains("server is in hot standby mode"));
-            assertThat(herd.member(2).query("SELECT count(*) FROM pg_stat_replication"))
+            // Each try logs in before it learns that, and has a sender for a moment.
+            assertThat(herd.member(2).query("SELECT count(*) FROM pg_stat_replication WHERE state <> 'startup'"))
                     .isEqualTo("0");
 
             Herd.assertDone(herd.member(1).server().kill());
