@@ -8,6 +8,7 @@ class Write:
     at: float  # s, monotonic: when its answer was there
     seq: int
     host: str  # its address
+    lsn: int = 0  # WAL position just before its commit, if the writer recorded it
 
 
 class Observation:
@@ -49,4 +50,4 @@ def read(notes) -> list[Write]:
         return []
     lines = notes.read_text().splitlines(keepends=True)
     words = [line.split() for line in lines if line.endswith("\n")]
-    return [Write(float(w[0]), int(w[1]), w[3]) for w in words if w[2] == "ok"]
+    return [Write(float(w[0]), int(w[1]), w[3], *map(int, w[4:5])) for w in words if w[2] == "ok"]

@@ -5,6 +5,10 @@ LAB_NET=${LAB_NET:-10.10.10}                 # the first three numbers of their 
 LAB_HOSTS=${LAB_HOSTS:-1 2 3}                # the database hosts; host I has the address LAB_NET.(10 + I)
 LAB_DIR=${LAB_DIR:-/var/tmp/$LAB_PREFIX}     # all files of all hosts; short, for paths of sockets have to be
 PG_BIN=${PG_BIN:-/usr/lib/postgresql/15/bin} # the PostgreSQL that all systems run
+LAB_PG_PARAMETERS=${LAB_PG_PARAMETERS:-}     # Matriarch and Patroni: PostgreSQL settings, as "name=value name=value"
+LAB_DISK_GB=${LAB_DISK_GB:-}                 # Matriarch: each instance gets its own file system of this size (disk.sh)
+LAB_BACKUP_GB=${LAB_BACKUP_GB:-}             # Matriarch: enables pgBackRest, with a shared repository of this size
+LAB_SUPERUSER=${LAB_SUPERUSER:-false}        # Matriarch: whether the role "test" is a superuser
 export LAB_PREFIX LAB_NET LAB_HOSTS LAB_DIR PG_BIN
 
 address() { # of host etcd, ctl or I
@@ -50,6 +54,18 @@ processes() { # of host I whose command line matches the extended regular expres
 }
 table() { # the one that clients write to, made on host I
     query "$1" 'create table if not exists w(seq bigint, host inet, at timestamptz default now())'
+}
+parameters() { # NAME=VALUE...: these defaults, overridden by LAB_PG_PARAMETERS, as a YAML mapping
+    # shellcheck disable=SC2086 # several
+    printf '%s\n' "$@" $LAB_PG_PARAMETERS | awk -F= '
+        { if (!($1 in value)) names[++count] = $1; value[$1] = substr($0, length($1) + 2) }
+        END {
+            for (i = 1; i <= count; i++) {
+                quote = value[names[i]] ~ /^[0-9]+$/ ? "" : "\""
+                printf "%s%s: %s%s%s", (i > 1 ? ", " : "{ "), names[i], quote, value[names[i]], quote
+            }
+            print " }"
+        }'
 }
 fresh_directory() {
     rm -rf "$LAB_DIR"

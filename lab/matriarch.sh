@@ -7,6 +7,7 @@
 #   lab/matriarch.sh switchover              hands over to another
 #   lab/matriarch.sh boot I                  host I, which has crashed, comes back
 #   lab/matriarch.sh agent I                 the process of the agent on host I, not its deadman's
+#   lab/matriarch.sh orchestrator            starts the orchestrator again after it was killed
 #   lab/matriarch.sh cli ARGS...             the command line, where the orchestrator is
 set -euo pipefail
 lab=$(dirname "$(readlink -f "$0")")
@@ -70,24 +71,43 @@ C
         pg_cluster: pg-test
         pg_rpo: $1
         pg_rto: $2
-        pg_users: [{ name: test, password: test }]
+        pg_users: [{ name: test, password: test, superuser: $LAB_SUPERUSER }]
         pg_databases: [{ name: test, owner: test }]
-        pg_parameters: { shared_buffers: 64MB } # as with Patroni: by itself each takes a quarter of a machine that it shares here
-        pgbackrest_enabled: false
+        pg_parameters: $(parameters shared_buffers=64MB) # as with Patroni: by itself each takes a quarter of a machine that it shares here
 C
+    if [ -z "$LAB_BACKUP_GB" ]; then
+        echo "        pgbackrest_enabled: false"
+    else
+        cat <<C
+        pgbackrest_method: local
+        pgbackrest_repo: { local: { path: $D/backups, retention_full: 2 } }
+        pgbackrest_init_backup: false
+C
+    fi
+}
+disks() {
+    local host
+    if [ -n "$LAB_DISK_GB" ]; then
+        for host in $LAB_HOSTS; do "$lab/disk.sh" create "$host" "$LAB_DISK_GB" "$D/nodes/pg-test-$host"; done
+    fi
+    [ -z "$LAB_BACKUP_GB" ] || "$lab/disk.sh" create backups "$LAB_BACKUP_GB" "$D/backups"
+}
+start_orchestrator() { # SECONDS to wait for it
+    (exec ip netns exec "$(namespace ctl)" "$lab/../matriarch" server --config "$D/matriarch.conf") >>"$D/server.log" 2>&1 &
+    wait_for "$1" answers
 }
 up() { # PG_RPO PG_RTO
     local host
     fresh_directory
     mkdir -p /run/sshd "$D/server" "$D/nodes"
     chown postgres "$D/nodes"
+    disks
     start_etcd
     keys
     for host in $LAB_HOSTS; do start_sshd "$host"; done
     configuration >"$D/matriarch.conf"
     inventory "$1" "$2" >"$D/inventory.yml"
-    (exec ip netns exec "$(namespace ctl)" "$lab/../matriarch" server --config "$D/matriarch.conf") >"$D/server.log" 2>&1 &
-    wait_for 60 answers
+    start_orchestrator 60
     cli apply "$D/inventory.yml" >"$D/apply.log" 2>&1 || {
         tail "$D/apply.log" >&2
         return 1
@@ -111,6 +131,7 @@ case ${1:-} in
         start_sshd "$2"
         ;;
     agent) processes "${2:?}" 'java.* agent( |$)' ;;
+    orchestrator) start_orchestrator 180 ;;
     cli) cli "${@:2}" ;;
     *)
         sed -n '2,/^set/{/^set/d;s/^# \{0,1\}//;p}' "$0" >&2

@@ -2,14 +2,15 @@
 # Test hosts as network namespaces on this machine: a switch, a host for etcd, one for clients, and database hosts.
 #
 #   lab/net.sh up          makes the hosts of LAB_HOSTS
-#   lab/net.sh down        ends every process on them, and removes them
+#   lab/net.sh down        ends every process on them, and removes them and their disks
 #   lab/net.sh cut I       database host I loses its cable; `heal I` gives it back
 #   lab/net.sh crash I     database host I vanishes: nobody hears a word of it, and all its processes are gone
 #
 # Needs root. env.sh has the settings: two labs with different LAB_PREFIX and LAB_NET do not know of one another.
 set -euo pipefail
+lab=$(dirname "$(readlink -f "$0")")
 # shellcheck source=lab/env.sh
-. "$(dirname "$(readlink -f "$0")")/env.sh"
+. "$lab/env.sh"
 switch=$LAB_PREFIX-sw
 
 add() { # HOST
@@ -42,10 +43,13 @@ case ${1:-} in
         for host in etcd ctl $LAB_HOSTS; do add "$host"; done
         ;;
     down)
-        for ns in $(ip netns list | awk -v p="$LAB_PREFIX-" 'index($1, p) == 1 { print $1 }'); do
+        "$lab/disk.sh" thaw # a process that waits for a frozen file system cannot be killed
+        for ns in $(ip netns list | awk -v p="$LAB_PREFIX-" '
+            index($1, p) == 1 && substr($1, length(p) + 1) ~ /^(sw|etcd|ctl|n[0-9]+)$/ { print $1 }'); do
             end_processes "$ns"
             ip netns del "$ns"
         done
+        "$lab/disk.sh" remove
         ;;
     cut) ip -n "$switch" link set "v-n${2:?}" down ;;
     heal) ip -n "$switch" link set "v-n${2:?}" up ;;

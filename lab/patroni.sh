@@ -2,6 +2,7 @@
 # The same cluster with Patroni on the lab's hosts.
 #
 #   lab/patroni.sh up TTL LOOP_WAIT RETRY_TIMEOUT    on hosts that net.sh has made; Patroni's defaults are 30 10 10
+#   lab/patroni.sh up TTL LOOP_WAIT RETRY_TIMEOUT sync    with synchronous_mode_strict and one synchronous standby
 #   lab/patroni.sh ready | switchover | boot I | agent I     as in matriarch.sh
 #   lab/patroni.sh ctl ARGS...                       patronictl
 set -euo pipefail
@@ -11,7 +12,7 @@ lab=$(dirname "$(readlink -f "$0")")
 export PGUSER=postgres PGDATABASE=postgres
 D=$LAB_DIR
 
-settings() { # HOST TTL LOOP_WAIT RETRY_TIMEOUT
+settings() { # HOST TTL LOOP_WAIT RETRY_TIMEOUT SYNCHRONOUS
     cat <<Y
 scope: pg-test
 name: pg-test-$1
@@ -24,10 +25,12 @@ bootstrap:
     loop_wait: $3
     retry_timeout: $4
     maximum_lag_on_failover: 1048576
+    synchronous_mode: $5
+    synchronous_mode_strict: $5
     postgresql:
       use_pg_rewind: true
       use_slots: true
-      parameters: { wal_level: replica, hot_standby: on, max_wal_senders: 10, max_replication_slots: 10, wal_log_hints: on, wal_keep_size: 256MB }
+      parameters: $(parameters wal_level=replica hot_standby=on max_wal_senders=10 max_replication_slots=10 wal_log_hints=on wal_keep_size=256MB)
   initdb: [{ encoding: UTF8 }, data-checksums]
   pg_hba: [local all all trust, host all all 0.0.0.0/0 trust, host replication all 0.0.0.0/0 trust]
 postgresql:
@@ -37,21 +40,31 @@ postgresql:
   bin_dir: $PG_BIN
   pgpass: $D/pgpass$1
   authentication: { replication: { username: postgres, password: x }, superuser: { username: postgres, password: x } }
-  parameters: { unix_socket_directories: $D/s$1, shared_buffers: 64MB }
+  parameters: $(parameters "unix_socket_directories=$D/s$1" shared_buffers=64MB)
 Y
 }
 start_agent() { on "$1" patroni "$D/p$1.yml" >>"$D/patroni$1.log" 2>&1 & }
 ctl() { on ctl patronictl -c "$D/p1.yml" "$@"; }
 ready() {
-    local leader others
+    local leader others members
     others=$(($(wc -w <<<"$LAB_HOSTS") - 1))
     leader=$(writable)
     [ "$(wc -w <<<"$leader")" = 1 ] &&
         [ "$(query "$leader" "select count(*) from pg_stat_replication where state = 'streaming'")" = "$others" ] &&
-        [ "$(ctl list -f tsv 2>/dev/null | grep -cE 'Leader.*running|Replica.*(running|streaming)')" = "$((others + 1))" ]
+        members=$(ctl list -f tsv 2>/dev/null) &&
+        [ "$(grep -cE 'Leader.*running|(Replica|Sync Standby).*(running|streaming)' <<<"$members")" = "$((others + 1))" ] &&
+        { ! synchronous || grep -q 'Sync Standby' <<<"$members"; }
+}
+synchronous() { grep -q 'synchronous_mode: true' "$D/p1.yml"; }
+candidate() { # PRIMARY: in synchronous mode Patroni promotes only the synchronous standby
+    if synchronous; then
+        query "$1" "select application_name from pg_stat_replication where sync_state = 'sync' limit 1"
+    else
+        echo "pg-test-$(($1 % $(wc -w <<<"$LAB_HOSTS") + 1))"
+    fi
 }
 leads() { grep -q 'the leader with the lock' "$D/patroni$1.log"; }
-up() { # TTL LOOP_WAIT RETRY_TIMEOUT
+up() { # TTL LOOP_WAIT RETRY_TIMEOUT SYNCHRONOUS
     local host first=${LAB_HOSTS%% *}
     fresh_directory
     start_etcd
@@ -68,11 +81,17 @@ up() { # TTL LOOP_WAIT RETRY_TIMEOUT
 }
 
 case ${1:-} in
-    up) up "${2:-30}" "${3:-10}" "${4:-10}" ;;
+    up)
+        case ${5:-} in
+            '') up "${2:-30}" "${3:-10}" "${4:-10}" false ;;
+            sync) up "$2" "$3" "$4" true ;;
+            *) echo "error: expected sync or nothing after RETRY_TIMEOUT, got $5" >&2 && exit 64 ;;
+        esac
+        ;;
     ready) ready ;;
     switchover)
         now=$(writable)
-        ctl switchover pg-test --master "pg-test-$now" --candidate "pg-test-$((now % $(wc -w <<<"$LAB_HOSTS") + 1))" --force
+        ctl switchover pg-test --master "pg-test-$now" --candidate "$(candidate "$now")" --force
         ;;
     boot)
         "$lab/net.sh" heal "${2:?}"

@@ -8,6 +8,9 @@ standby refuses until it is promoted. What is acknowledged to one of them is the
 library adds to it. Writes are numbered from FIRST (default 1) thousand millions on, each client's by a range of its own.
 
 A line a write: monotonic time in seconds, number, "ok" and the host, or "err" and the reason. Ends on SIGTERM.
+
+With WRITER_WAL_BYTES=N in the environment each write adds N bytes of WAL (0 is allowed), and its "ok" line ends with the WAL insert
+position just before its commit, in bytes.
 """
 import os
 import signal
@@ -20,6 +23,11 @@ import psycopg2
 PERIOD = 0.01
 hosts, port, user, database, path = sys.argv[1:6]
 first = int(sys.argv[6]) if len(sys.argv) > 6 else 1
+wal_bytes = os.environ.get("WRITER_WAL_BYTES")
+statement = "insert into w(seq, host) values (%s, inet_server_addr())"
+if wal_bytes is not None:
+    padding = f"pg_logical_emit_message(true, 'lab', repeat('x', {int(wal_bytes)})), " if int(wal_bytes) else ""
+    statement += f" returning {padding}pg_current_wal_insert_lsn() - '0/0'"
 ended = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: ended.set())
 signal.signal(signal.SIGINT, lambda *_: ended.set())
@@ -47,8 +55,9 @@ def client(host, number):
         try:
             connection = connection or connect(host)
             with connection.cursor() as cursor:
-                cursor.execute("insert into w(seq, host) values (%s, inet_server_addr())", (number,))
-            note(number, "ok " + host)
+                cursor.execute(statement, (number,))
+                position = f" {cursor.fetchone()[-1]}" if cursor.description else ""
+            note(number, "ok " + host + position)
         except psycopg2.errors.ReadOnlySqlTransaction:
             pass
         except psycopg2.Error as failure:
