@@ -1,0 +1,21 @@
+"""How much acknowledged data a failover lost. Pure."""
+
+from collections.abc import Sequence
+
+
+def switch_point(history: Sequence[str], timeline: int) -> int | None:
+    """The WAL position at which `timeline` ends, according to the lines of a timeline history file."""
+    for fields in map(str.split, history):
+        if fields and fields[0] == str(timeline):
+            high, low = fields[1].split("/")
+            return int(high, 16) << 32 | int(low, 16)
+    return None
+
+
+def lost_bytes(lost_positions: Sequence[int], switch: int | None) -> int | None:
+    """The WAL from the timeline switch to the last lost write. None if writes are lost without a switch."""
+    if not lost_positions:
+        return 0
+    if switch is None:
+        return None
+    return max(lost_positions) - min(switch, *lost_positions)

@@ -1,0 +1,34 @@
+"""What was measured for one fault. Pure."""
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Outcome:
+    fault: str
+    old: str  # the primary before
+    new: str  # the primary afterwards
+    lag_bytes: int  # flush lag of the most advanced standby in the last sample before the fault
+    outage_s: float | None  # None: writes did not resume until the fault was repaired
+    longest_gap_s: float  # between acknowledged writes, from the fault until the cluster was whole
+    two_writable_s: float
+    repaired_s: float  # from the fault until the host was booted, the link restored, ...
+    streaming_s: float | None  # from the fault until all standbys streamed; None: timed out
+    acknowledged: int
+    lost: int | None  # None: no primary could be asked
+    lost_bytes: int | None  # None: unknown, or lost without a timeline switch
+    needless_failovers: int  # changes of leader beyond the one that a fault of the primary justifies
+
+    def sentence(self) -> str:
+        parts = [
+            "no failover" if self.outage_s is None else f"outage {self.outage_s:.2f} s",
+            "loss unknown" if self.lost is None else f"{self.lost} of {self.acknowledged} acknowledged writes lost",
+            "NOT all streaming" if self.streaming_s is None else f"all streaming after {self.streaming_s:.1f} s",
+        ]
+        if self.lost_bytes:
+            parts[1] += f" ({self.lost_bytes:,} bytes of WAL)"
+        if self.two_writable_s:
+            parts.append(f"two primaries for {self.two_writable_s:.2f} s")
+        if self.needless_failovers:
+            parts.append(f"needless failovers: {self.needless_failovers}")
+        return ", ".join(parts)

@@ -1,0 +1,53 @@
+"""The clients whose acknowledged writes measure outage and loss."""
+
+import itertools
+import subprocess
+
+from harness.hosts import Hosts
+from harness.loss import lost_bytes, switch_point
+from harness.topology import Topology
+from lab import Writer
+from observed import Observation
+
+BESIDE_WAL_BYTES = 5000  # per write, so about 0.5 MB/s: enough to pass a pg_rpo of 1 MiB while a primary is cut off
+_firsts = itertools.count(1, 10)  # every writer numbers its rows in its own range
+
+
+class Writes:
+    """lab/writer.py on the clients' host and, if `beside` names a database host, a second one on that host."""
+
+    def __init__(self, hosts: Hosts, beside: str | None = None) -> None:
+        self._hosts = hosts
+        self._first = next(_firsts)
+        self._writers = [self._start("ctl", hosts.hosts, self._first, 0)]
+        if beside:
+            self._writers.append(self._start(beside, [beside], next(_firsts), BESIDE_WAL_BYTES))
+        self.seen = Observation(self._writers)
+
+    def close(self) -> None:
+        for writer in self._writers:
+            writer.stop()
+        self.seen.read()
+
+    def acknowledged_since(self, since: float, other_than: str | None = None) -> bool:
+        self.seen.read()
+        return self.seen.others_since(self._hosts.address(other_than) if other_than else "", since)
+
+    def loss(self, old_timeline: int, now: Topology) -> tuple[int, int | None]:
+        """After close(): how many acknowledged writes the primary lacks, and how many bytes of WAL that is."""
+        stored = set(self._hosts.psql(now.primary, f"select seq from w where seq >= {self._first * 10**9}"))
+        lost = [write.lsn for write in self.seen.writes if str(write.seq) not in stored]
+        history = []
+        if lost and now.timeline != old_timeline:
+            history = self._hosts.psql(now.primary, f"select pg_read_file('pg_wal/{now.timeline:08X}.history')")
+        return len(lost), lost_bytes(lost, switch_point(history, old_timeline))
+
+    def _start(self, on: str, targets: list[str], first: int, wal_bytes: int) -> Writer:
+        hosts = self._hosts
+        notes = hosts.directory / f"writes-{first}.txt"
+        environment = hosts.account() | {"WRITER_WAL_BYTES": str(wal_bytes)}
+        addresses, user = ",".join(map(hosts.address, targets)), environment["PGUSER"]
+        arguments = [addresses, "5432", user, user, str(notes), str(first)]
+        command = hosts.on(on, str(hosts.home / "lab" / "writer.py"), *arguments)
+        process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, start_new_session=True)
+        return Writer(process, notes)

@@ -1,0 +1,1 @@
+"""`bench/failover --load`: Matriarch and Patroni under the same pgbench load and the same faults."""

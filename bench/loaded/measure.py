@@ -1,0 +1,151 @@
+"""Measures one system: builds a cluster, loads it, takes the steady TPS, and injects the faults."""
+
+import random
+import time
+from contextlib import ExitStack, closing
+from dataclasses import dataclass
+
+from compare import say
+from harness.commands import LabError, wait_until
+from harness.faults import FAULTS
+from harness.hosts import Hosts
+from harness.monitor import Monitor
+from harness.pgbench import Pgbench, initialize
+from harness.trial import Trials
+from lab import System
+from loaded.report import Measurements
+from loaded.store import Store
+
+# For all systems. Matriarch would otherwise tune most of these for the machine, and Patroni would not.
+PARAMETERS = {
+    "shared_buffers": "256MB",
+    "effective_cache_size": "4GB",
+    "work_mem": "4MB",
+    "maintenance_work_mem": "256MB",
+    "max_connections": "100",
+    "max_worker_processes": "8",
+    "max_parallel_workers": "2",
+    "max_parallel_workers_per_gather": "2",
+    "effective_io_concurrency": "200",
+    "random_page_cost": "1.1",
+    "wal_level": "logical",  # Matriarch allows no other
+    "max_wal_size": "1GB",
+    "wal_keep_size": "1GB",
+    "max_slot_wal_keep_size": "4GB",
+    "max_wal_senders": "24",
+    "max_replication_slots": "16",
+    "hot_standby_feedback": "on",
+    "recovery_init_sync_method": "syncfs",
+    "log_lock_waits": "on",
+    "tcp_keepalives_idle": "5",
+    "tcp_keepalives_interval": "2",
+    "tcp_keepalives_count": "3",
+    "timezone": "UTC",
+    "log_timezone": "UTC",
+}
+# Matriarch chooses these itself. They affect failover and rejoin, so Patroni gets the same values.
+COPIED = ("wal_sender_timeout", "wal_receiver_timeout", "wal_receiver_status_interval", "wal_retrieve_retry_interval")
+COUNTERPART = {"patroni-fast": "matriarch-async", "patroni-sync": "matriarch-quorum"}
+FAILOVER_TIMEOUT_S = 60
+REJOIN_TIMEOUT_S = 120
+WARM_UP_S = 5
+TPS_WINDOWS = 3
+CAUGHT_UP_BYTES = 16 << 20
+MAX_ERRORS = 2
+
+
+@dataclass(frozen=True)
+class Plan:
+    faults: list[str]
+    runs: int
+    scale: int
+    clients: int
+    steady_s: int
+
+    def pending(self, measured: Measurements) -> list[str]:
+        """Round by round, so that an interrupted run has some results for every fault."""
+        done = [run.fault for run in measured.runs]
+        return [fault for index in range(self.runs) for fault in self.faults if done.count(fault) <= index]
+
+
+class Measurement:
+    def __init__(self, hosts: Hosts, system: System, plan: Plan, store: Store) -> None:
+        self.hosts, self.system, self.plan, self.store = hosts, system, plan, store
+        self.measured = store.systems.setdefault(system.key, Measurements())
+
+    def run(self) -> bool:
+        """Returns whether all runs were made. A cluster that does not recover is built again."""
+        errors = 0
+        while self.plan.pending(self.measured) and errors < MAX_ERRORS:
+            try:
+                self._on_new_cluster()
+            except LabError as error:
+                errors += 1
+                say(f"{self.system.title}: error: {error}")
+                self.measured.errors.append(str(error))
+                self._keep_logs()
+            finally:
+                self.store.save()
+        return not self.plan.pending(self.measured)
+
+    def _on_new_cluster(self) -> None:
+        hosts, measured = self.hosts, self.measured
+        say(f"{self.system.title}: building a cluster")
+        hosts.set_parameters(PARAMETERS | self._copied_settings())
+        hosts.build(self.system)
+        with ExitStack() as stack:
+            monitor = stack.enter_context(closing(Monitor(hosts)))
+            trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, self._ready)
+            earlier = measured.needless_failovers
+
+            def save() -> None:
+                measured.needless_failovers = earlier + trials.needless_failovers()
+                self.store.save()
+
+            stack.callback(save)
+            say(f"{self.system.title}: pgbench -i -s {self.plan.scale}")
+            measured.aborted_initializations += initialize(hosts, monitor, self.plan.scale)
+            await_catch_up(monitor)
+            settings = hosts.psql(monitor.primary, "checkpoint", "select name || '=' || setting from pg_settings")
+            measured.settings = {name: value for name, _, value in (line.partition("=") for line in settings)}
+            pgbench = stack.enter_context(closing(Pgbench(hosts, monitor, self.plan.clients)))
+            time.sleep(WARM_UP_S)
+            while len(measured.tps) < TPS_WINDOWS:
+                began = time.monotonic()
+                time.sleep(self.plan.steady_s / TPS_WINDOWS)
+                measured.tps.append(pgbench.tps(began))
+                say(f"{self.system.title}: {measured.tps[-1]:.0f} TPS")
+                save()
+            while pending := self.plan.pending(measured):
+                fault = FAULTS[pending[0]]
+                await_catch_up(monitor)
+                # At a random point of whatever the systems do periodically.
+                outcome = trials.run(fault, lead_in_s=random.uniform(2, 5))
+                measured.runs.append(outcome)
+                save()
+                say(f"{self.system.title}, {fault.title}: {outcome.sentence()}   [{len(pending) - 1} to go]")
+                if outcome.streaming_s is None:
+                    self._keep_logs()
+                    return
+            if trials.needless_failovers() or any(run.outage_s is None for run in measured.runs):
+                self._keep_logs()
+
+    def _copied_settings(self) -> dict[str, str]:
+        """Empty if Matriarch is not in the same result."""
+        ours = self.store.systems.get(COUNTERPART.get(self.system.key, ""))
+        return {name: ours.settings[name] for name in COPIED} if ours and ours.settings else {}
+
+    def _ready(self) -> bool:
+        return self.hosts.cluster("ready", check=False).returncode == 0
+
+    def _keep_logs(self) -> None:
+        self.hosts.keep_logs(self.store.path.with_suffix(".logs") / f"{self.system.key}-{time.strftime('%H%M%S')}")
+
+
+def await_catch_up(monitor: Monitor) -> None:
+    """So that a fault does not pay for the backlog of the one before. Lag that persists is part of the result."""
+    since = time.monotonic()
+    if not wait_until(
+        lambda: monitor.whole(since) and monitor.now().primary_sample().replay_lag_bytes < CAUGHT_UP_BYTES, 60
+    ):
+        say("  a standby has not caught up within 60 s; continuing")
