@@ -1,0 +1,58 @@
+"""Notices when a postmaster, an agent, a deadman or the orchestrator exits."""
+
+import contextlib
+import threading
+import time
+from collections.abc import Iterator
+
+from compare import say
+from harness import processes
+from harness.hosts import Hosts
+
+
+class ProcessWatch:
+    def __init__(self, hosts: Hosts) -> None:
+        self._hosts = hosts
+        self._expected = [(host, role) for host in hosts.hosts for role in ("postmaster", "agent", "deadman")]
+        self._expected.append(("ctl", "orchestrator"))
+        self._known: dict[tuple[str, str], processes.Process] = {}
+        self._exempt: tuple[str, str] | None = None
+        self._lock = threading.RLock()
+        self.exited: list[str] = []
+
+    def missing(self) -> list[str]:
+        return [
+            f"{role} on host {host}"
+            for host, role in self._expected
+            if not processes.find(self._hosts.namespace(host), role)
+        ]
+
+    def check(self) -> None:
+        """Records each known process that has exited, and watches its successor from then on."""
+        with self._lock:
+            for host, role in self._expected:
+                if (host, role) == self._exempt:
+                    continue
+                known = self._known.get((host, role))
+                if known and known.alive():
+                    continue
+                if known:
+                    self.exited.append(f"{role} on host {host} (pid {known.pid}) exited by {time.strftime('%T')}")
+                    say(f"  {self.exited[-1]}")
+                    del self._known[host, role]
+                if found := processes.find(self._hosts.namespace(host), role):
+                    self._known[host, role] = found[0]
+
+    @contextlib.contextmanager
+    def restart_expected(self, host: str) -> Iterator[None]:
+        """Only the postmaster of this host may restart meanwhile."""
+        with self._lock:
+            self.check()
+            self._exempt = (host, "postmaster")
+            self._known.pop(self._exempt, None)
+        try:
+            yield
+        finally:
+            with self._lock:
+                self._exempt = None
+                self.check()
