@@ -5,10 +5,13 @@
 #   scripts/prerequisites.sh servers    what `matriarch demo` starts: PostgreSQL, etcd, sshd, HAProxy, PgBouncer, exporter, pgBackRest
 #   scripts/prerequisites.sh live       that, and what `matriarch simulate --live` makes hosts of
 #   scripts/prerequisites.sh lab        what `bench/failover` runs on its test hosts: servers, other HA systems, a client
+#   scripts/prerequisites.sh soak       what `./dev soak` runs on its test hosts: servers, disks, a client
+#   scripts/prerequisites.sh linters    what `./dev check` runs on scripts: Ruff, mypy, ShellCheck
 #
 # Also sourced, for its functions. Everything it says goes to stderr.
 
 readonly NEEDED_JDK=25
+readonly RUFF_VERSION=0.16.9
 
 say() { printf '%s\n' "$*" >&2; }
 die() {
@@ -61,6 +64,10 @@ have() { command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" 
 
 # Lines of: package, a tab, what it is for; one for each that is missing among those that $1 needs.
 missing_packages() {
+    case $1 in
+        linters) missing_for_linters && return ;;
+        venv) { for_python ensurepip || printf 'python3-venv\tinstalls Ruff\n'; } && return ;;
+    esac
     have_postgresql || printf 'postgresql\tthe database servers that Matriarch runs\n'
     have etcd || printf 'etcd-server\tholds the leader lease\n'
     have haproxy || printf 'haproxy\topens the ports of the services on each node\n'
@@ -72,6 +79,10 @@ missing_packages() {
     have ip || printf 'iproute2\tnetwork namespaces: hosts that can be cut off\n'
     if [ "$1" = lab ]; then
         missing_for_lab
+        return
+    fi
+    if [ "$1" = soak ]; then
+        missing_for_soak
         return
     fi
     have iptables || printf 'iptables\tcuts ways between hosts\n'
@@ -86,10 +97,23 @@ missing_packages() {
     for_python etcd || printf "python3-etcd\tPatroni's way to etcd\n"
     have prometheus || printf 'prometheus\tasks whoever Matriarch names, in a test\n'
 }
-missing_for_lab() {
+missing_for_linters() {
+    have shellcheck || printf 'shellcheck\tchecks shell scripts\n'
+    for_python mypy || printf 'mypy\tchecks the types of Python scripts\n'
+    [ -d /usr/lib/python3/dist-packages/psycopg2-stubs ] || printf 'python3-typeshed\tthe types of psycopg2\n'
+    for_python psycopg2 || printf 'python3-psycopg2\timported by the benchmark and the soak test\n'
+}
+missing_for_soak() {
+    missing_for_clients
+    have mkfs.ext4 || printf 'e2fsprogs\ta file system for each host\n'
+}
+missing_for_clients() {
     [ -x /usr/lib/postgresql/15/bin/initdb ] || printf 'postgresql-15\tthe version that all systems run\n'
     [ -x /usr/bin/python3 ] || printf 'python3\truns the bench and its client\n'
     for_python psycopg2 || printf 'python3-psycopg2\tthe client that writes\n'
+}
+missing_for_lab() {
+    missing_for_clients
     have patroni || printf 'patroni\tto compare with\n'
     for_python etcd || printf "python3-etcd\tPatroni's way to etcd\n"
     have pg_autoctl || printf 'pg-auto-failover-cli\tpg_auto_failover, to compare with\n'
@@ -98,7 +122,7 @@ missing_for_lab() {
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-# Installs the packages missing for $1: `servers`, `live`, `lab` or `all`.
+# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `venv` or `all`.
 require_packages() {
     local missing package why packages=()
     missing=$(missing_packages "$1")
@@ -183,6 +207,39 @@ require_lab() {
     require_postgres_user
 }
 
+require_soak() {
+    require_packages soak
+    require_postgres_user
+}
+
+# Sets RUFF. Debian 12 has no package of it, so it goes into the user's cache: from conda-forge if micromamba is
+# installed, otherwise with pip.
+require_ruff() {
+    local directory=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/matriarch/ruff-$RUFF_VERSION
+    RUFF=$(command -v ruff || true)
+    [ -z "$RUFF" ] || [ "$("$RUFF" --version 2>/dev/null)" != "ruff $RUFF_VERSION" ] || return 0
+    RUFF=$directory/bin/ruff
+    [ ! -x "$RUFF" ] || return 0
+    have micromamba || require_packages venv
+    mkdir -p "${directory%/*}"
+    (
+        flock 9
+        [ ! -x "$RUFF" ] || exit 0
+        say "installing Ruff $RUFF_VERSION in $directory"
+        rm -rf "$directory"
+        if have micromamba; then
+            micromamba create -q -y --no-deps -p "$directory" -c conda-forge "ruff=$RUFF_VERSION"
+        else
+            /usr/bin/python3 -m venv "$directory" && "$directory/bin/pip" install -q "ruff==$RUFF_VERSION"
+        fi >&2
+    ) 9>"$directory.lock" || die "could not install Ruff $RUFF_VERSION; install that version and put it on the PATH"
+}
+
+require_linters() {
+    require_packages linters
+    require_ruff
+}
+
 require_everything() {
     require_jdk
     require_packages all
@@ -192,11 +249,16 @@ require_everything() {
 if [ "${BASH_SOURCE[0]}" = "$0" ]; then
     set -euo pipefail
     case "${1:-all}" in
-        all) require_everything ;;
+        all)
+            require_everything
+            require_linters
+            ;;
         servers) require_servers ;;
         live) require_live ;;
         lab) require_lab ;;
+        soak) require_soak ;;
+        linters) require_linters ;;
         install) shift && install_packages "$@" ;;
-        *) die "usage: scripts/prerequisites.sh [servers | live | lab]" ;;
+        *) die "usage: scripts/prerequisites.sh [servers | live | lab | soak | linters]" ;;
     esac
 fi

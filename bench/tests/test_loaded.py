@@ -1,0 +1,77 @@
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness.commands import LabError
+from loaded.measure import Plan
+from loaded.report import Figure, Measurements, differing_settings, figure, row, summarize, table
+from loaded.store import Store
+from tests.outcomes import outcome
+
+TITLES = {"matriarch-async": "M", "patroni-fast": "P", "patroni-sync": "not measured"}
+FAULTS = {"host": "host lost", "cut": "primary cut off"}
+
+
+def measured() -> dict[str, Measurements]:
+    return {
+        "matriarch-async": Measurements([outcome(outage_s=each) for each in (1.0, 2.0, 9.0)], tps=[970]),
+        "patroni-fast": Measurements([outcome(outage_s=20.0, lost=3, streaming_s=None)], [1000], needless_failovers=2),
+    }
+
+
+class ReportTest(unittest.TestCase):
+    def test_a_timeout_ranks_above_every_value(self) -> None:
+        self.assertEqual(figure([3, None, 1]), Figure(3, 1, None, 3))
+        self.assertEqual(figure([None, None, 1]), Figure(None, 1, None, 3))
+
+    def test_quorum_mode_is_compared_with_both_patronis(self) -> None:
+        ratios = row("", 0, {"matriarch-quorum": [2], "patroni-fast": [20], "patroni-sync": [30]}, "lower").ratios
+        self.assertEqual(ratios, {"ratio, quorum to synchronous": 15, "ratio, quorum to async": 10})
+
+    def test_the_table_has_only_what_was_measured(self) -> None:
+        self.assertEqual(
+            table(summarize(measured(), FAULTS), TITLES).splitlines(),
+            [
+                "|  | M | P | ratio, async |",
+                "| --- | --- | --- | --- |",
+                "| host lost: outage, s | **2.00** (1.00-9.00) | 20.00 | 10.00 |",
+                "| host lost: acknowledged writes lost | 0 | 3 |  |",
+                "| host lost: all standbys streaming, s | 8.0 | timeout |  |",
+                "| steady TPS | 970 | 1,000 | 0.97 |",
+                "| needless failovers | 0 | 2 |  |",
+            ],
+        )
+
+    def test_names_differing_settings_but_not_paths(self) -> None:
+        systems = {
+            "a": Measurements(settings={"fsync": "on", "work_mem": "4", "hba_file": "/a"}),
+            "b": Measurements(settings={"fsync": "on", "work_mem": "8", "hba_file": "/b"}),
+            "c": Measurements(),
+        }
+        self.assertEqual(differing_settings(systems), ["work_mem"])
+
+
+class ResumeTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.path = Path(self.enterContext(tempfile.TemporaryDirectory())) / "out.json"
+
+    def store(self, scale: int = 50) -> Store:
+        return Store(self.path, {"date": "today", "versions": {}, "load": {"scale": scale}}, TITLES, FAULTS)
+
+    def test_continues_with_the_runs_that_are_missing(self) -> None:
+        first = self.store()
+        first.systems = measured()
+        first.save()
+        systems = self.store().systems
+        self.assertEqual(systems, measured())
+        self.assertEqual(Plan(["host", "cut"], 2, 50, 16, 30).pending(systems["patroni-fast"]), ["cut", "host", "cut"])
+
+    def test_refuses_to_mix_different_loads(self) -> None:
+        self.store().save()
+        with self.assertRaisesRegex(LabError, "differ in load"):
+            self.store(scale=5)
+
+    def test_refuses_a_file_of_another_kind(self) -> None:
+        self.path.write_text('{"runs": []}')
+        with self.assertRaisesRegex(LabError, "not a result"):
+            self.store()
