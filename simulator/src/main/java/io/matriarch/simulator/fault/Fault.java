@@ -193,6 +193,9 @@ public sealed interface Fault {
     /** Both host the cluster at once. Lasts. */
     record TwoOrchestrators() implements Fault {}
 
+    /** Its process gets no CPU, as in a long garbage collection: messages and timers wait, connections stay open. Lasts. */
+    record OrchestratorPaused() implements Fault {}
+
     /** The next recovery finds an old snapshot only. */
     record SnapshotStale() implements Fault {}
 

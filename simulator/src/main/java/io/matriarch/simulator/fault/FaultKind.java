@@ -112,6 +112,8 @@ public enum FaultKind {
             40,
             _ -> new Fault.OrchestratorCrashedAfterPersist()),
     TWO_ORCHESTRATORS(FaultArea.ORCHESTRATOR, Fault.TwoOrchestrators.class, 5, 40, _ -> new Fault.TwoOrchestrators()),
+    ORCHESTRATOR_PAUSED(
+            FaultArea.ORCHESTRATOR, Fault.OrchestratorPaused.class, 0.5, 5, _ -> new Fault.OrchestratorPaused()),
     SNAPSHOT_STALE(FaultArea.ORCHESTRATOR, Fault.SnapshotStale.class, _ -> new Fault.SnapshotStale()),
     JOURNAL_DOWN(FaultArea.ORCHESTRATOR, Fault.JournalDown.class, 2, 30, _ -> new Fault.JournalDown()),
     JOURNAL_SLOW(

@@ -303,8 +303,10 @@ public record Profile(
 
     private static List<FaultKind> usual() {
         return Arrays.stream(FaultKind.values())
-                .filter(kind ->
-                        !UNUSUAL.contains(kind) && !ONLY_ALONE.contains(kind) && !OF_STANDBY_CLUSTERS.contains(kind))
+                .filter(kind -> kind != FaultKind.ORCHESTRATOR_PAUSED
+                        && !UNUSUAL.contains(kind)
+                        && !ONLY_ALONE.contains(kind)
+                        && !OF_STANDBY_CLUSTERS.contains(kind))
                 .toList();
     }
 

@@ -123,6 +123,7 @@ final class FailoversAreGivenUp implements Checker {
             case Fault.OrchestratorCrashed _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

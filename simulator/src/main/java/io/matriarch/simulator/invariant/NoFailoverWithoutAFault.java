@@ -199,6 +199,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     Fault.OrchestratorCrashed _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

@@ -160,6 +160,7 @@ final class StandbySetsAreLeftBehind implements Checker {
             case Fault.OrchestratorCrashed _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

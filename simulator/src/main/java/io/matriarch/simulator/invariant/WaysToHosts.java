@@ -51,6 +51,7 @@ final class WaysToHosts {
                     Fault.OrchestratorCrashed _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

@@ -178,6 +178,7 @@ final class WhoCanLeadLeads implements Checker {
                     Fault.OrchestratorCrashed _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,
                     Fault.JournalAmbiguous _,

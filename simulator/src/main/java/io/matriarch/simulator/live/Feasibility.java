@@ -44,6 +44,7 @@ public final class Feasibility {
             case WAL_SENDER_HUNG -> Optional.of("nobody outside sees when it handles an answer");
             case ORCHESTRATOR_CRASHED_AFTER_PERSIST -> Optional.of("nobody outside sees that moment");
             case TWO_ORCHESTRATORS -> Optional.of("there is one orchestrator");
+            case ORCHESTRATOR_PAUSED -> Optional.of("the lab does not pause the orchestrator");
             case PARAMETERS_CHANGED, DURABILITY_CHANGED -> Optional.of("the lab has no inventory to change");
             case CLUSTER_PROMOTED, UPSTREAM_CUT_OFF, UPSTREAM_CRASHED, UPSTREAM_REPLACED -> Optional.of(NOBODY_OUTSIDE);
             case SNAPSHOT_STALE, JOURNAL_DOWN, JOURNAL_SLOW, JOURNAL_AMBIGUOUS ->

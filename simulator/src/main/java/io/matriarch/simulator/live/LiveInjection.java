@@ -102,6 +102,7 @@ final class LiveInjection {
                     Fault.KeysDeleted _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

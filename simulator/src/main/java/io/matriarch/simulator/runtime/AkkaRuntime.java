@@ -41,6 +41,7 @@ public final class AkkaRuntime implements AutoCloseable {
     private final List<InternalActorRef> spawned = new ArrayList<>();
     private long secondBeganNanos;
     private int happened;
+    private boolean paused;
 
     private AkkaRuntime() {
         var bootstrap = BootstrapSetup.create().withConfig(config()).withDefaultExecutionContext(ready);
@@ -74,6 +75,7 @@ public final class AkkaRuntime implements AutoCloseable {
 
     /** Begins a trial, on the calling thread: time is 0, nothing is scheduled, and Akka draws from {@code seed}. */
     public void begin(long seed) {
+        paused = false;
         time.reset();
         secondBeganNanos = 0;
         happened = 0;
@@ -115,10 +117,15 @@ public final class AkkaRuntime implements AutoCloseable {
         time.skipTo(untilNanos);
     }
 
+    /** While paused no actor runs: messages and expired timers wait, and virtual time goes on. */
+    public void pause(boolean on) {
+        paused = on;
+    }
+
     /** Lets everybody take turns until nobody has anything to do; no time passes. */
     public void drain() {
         // Whoever runs may make others ready.
-        while (ready.runOne()) {
+        while (!paused && ready.runOne()) {
             count();
         }
         if (ready.foreign().isPresent()) {

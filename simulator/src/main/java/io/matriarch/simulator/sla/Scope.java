@@ -117,6 +117,7 @@ final class Scope {
                     Fault.OrchestratorCrashed _,
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
+                    Fault.OrchestratorPaused _,
                     Fault.SnapshotStale _,
                     Fault.Switchover _,
                     Fault.ForcedFailover _,

@@ -84,6 +84,7 @@ public enum UsualOutage {
                     ORCHESTRATOR_CRASHED,
                     ORCHESTRATOR_CRASHED_AFTER_PERSIST,
                     TWO_ORCHESTRATORS,
+                    ORCHESTRATOR_PAUSED,
                     SNAPSHOT_STALE,
                     JOURNAL_DOWN,
                     JOURNAL_SLOW,

@@ -140,6 +140,7 @@ final class Injection {
             case Fault.OrchestratorCrashedAfterPersist() ->
                 holds.hold("orchestrator down", world.orchestrators::crashAfterNextPersist, world.orchestrators::back);
             case Fault.TwoOrchestrators() -> toggle("two orchestrators", world.orchestrators::twoLive);
+            case Fault.OrchestratorPaused() -> toggle("orchestrator paused", world::pauseOrchestrators);
             case Fault.SnapshotStale() -> once(world.orchestrators::staleSnapshot);
             case Fault.JournalDown() -> toggle("journal down", world.orchestrators::journalDown);
             case Fault.JournalSlow(var seconds) ->

@@ -61,6 +61,7 @@ final class World {
     /** What was declared when the cluster was built. */
     final Bounds bounds;
 
+    private final AkkaRuntime runtime;
     private final TreeMap<NodeAddress, Node> byAddress = new TreeMap<>();
     private final TreeMap<Integer, VirtualConnector> connectors = new TreeMap<>();
     private long operations;
@@ -68,6 +69,7 @@ final class World {
     private boolean independent;
 
     World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history) {
+        this.runtime = runtime;
         this.time = runtime.time();
         this.history = history;
         var chance = new Chance(seed);
@@ -149,6 +151,11 @@ final class World {
                 .map(Node::postgres)
                 .or(() -> outside.map(OutsidePrimary::postgres)
                         .filter(server -> server.address().equals(address)));
+    }
+
+    /** The processes of the orchestrators get no CPU, or get it again. */
+    void pauseOrchestrators(boolean on) {
+        runtime.pause(on);
     }
 
     /** Sets the wall clocks of all orchestrators. */

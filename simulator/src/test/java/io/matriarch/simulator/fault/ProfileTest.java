@@ -17,6 +17,7 @@ class ProfileTest {
     private static final Duration ROOM = Duration.ofSeconds(45);
 
     private static final Set<FaultKind> USUAL = EnumSet.complementOf(EnumSet.of(
+            FaultKind.ORCHESTRATOR_PAUSED,
             FaultKind.AGENT_BROKEN,
             FaultKind.LOGINS_BROKEN,
             FaultKind.KILLED_UNDER_LOAD,
