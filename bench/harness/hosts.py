@@ -70,6 +70,7 @@ class Hosts(Lab):
 
     def keep_logs(self, target: Path) -> None:
         """Copies the logs of all hosts and, for Matriarch, saves the output of `events` and `list`."""
+        say(f"saving logs in {target}")
         target.mkdir(parents=True, exist_ok=True)
         if self.system and self.system.script == "matriarch.sh":
             for name, arguments in (("events.txt", ["events"]), ("events.json", ["events", "--output=json"])):
@@ -81,7 +82,6 @@ class Hosts(Lab):
                 copy.parent.mkdir(parents=True, exist_ok=True)
                 with contextlib.suppress(FileNotFoundError):
                     shutil.copyfile(source, copy)
-        say(f"logs saved in {target}")
 
     def describe(self, product: Path) -> dict[str, object]:
         """The machine and the versions under test."""

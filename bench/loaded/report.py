@@ -82,7 +82,9 @@ def summarize(systems: Mapping[str, Measurements], faults: Mapping[str, str]) ->
             if attribute != "lost_bytes" or any(map(any, values.values())):
                 rows.append(row(f"{name}: {title}", decimals, values, better))
     rows.append(row("steady TPS", 0, {system: each.tps for system, each in systems.items()}, "higher"))
-    rows.append(row("needless failovers", 0, {system: [each.needless_failovers] for system, each in systems.items()}))
+    # A system that never ran under load has no figure, rather than 0.
+    needless = {key: [each.needless_failovers] for key, each in systems.items() if each.tps or each.needless_failovers}
+    rows.append(row("needless failovers", 0, needless))
     return [each for each in rows if each.figures]
 
 

@@ -16,6 +16,7 @@ def measured() -> dict[str, Measurements]:
     return {
         "matriarch-async": Measurements([outcome(outage_s=each) for each in (1.0, 2.0, 9.0)], tps=[970]),
         "patroni-fast": Measurements([outcome(outage_s=20.0, lost=3, streaming_s=None)], [1000], needless_failovers=2),
+        "patroni-sync": Measurements(),
     }
 
 
