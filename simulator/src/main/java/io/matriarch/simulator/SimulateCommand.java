@@ -106,13 +106,14 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                     "Which faults, and how many: single-fault (default), pair, cascade, moments, swarm, gray, calm,"
                             + " bootstrap; quorum, quorum-cascade, quorum-moments and quorum-swarm, which are single-fault,"
                             + " cascade, moments and swarm with pg_rpo 0; unusual and quorum-unusual, faults that no other"
-                            + " profile draws; a part of the world such as network, or a fault such as host-crashed.")
+                            + " profile draws; busy and quorum-busy, a high write rate with stalls of up to 5 s, in which no failover may happen; a part of the world such as network, or a fault such as host-crashed.")
     private @Nullable String profile;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings of your own: pg_rto, pg_rpo, nodes, network, calibration, profile (HOCON).")
+            description =
+                    "Settings of your own: pg_rto, pg_rpo, nodes, network, write_rate, local_client, heavy_tails, calibration, profile (HOCON).")
     private @Nullable Path config;
 
     @Option(names = "--jobs", paramLabel = "N", description = "Trials at a time; default: the number of processors.")

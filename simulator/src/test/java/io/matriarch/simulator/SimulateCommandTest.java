@@ -10,6 +10,7 @@ import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.report.MadeUpTrials;
 import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.run.ExemptionBudget;
 import io.matriarch.simulator.run.Laboratory;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.trial.TrialResult;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,7 @@ class SimulateCommandTest {
     private final List<Report.MutantRow> mutants = new ArrayList<>();
     private final List<String> dictated = new ArrayList<>();
     private long mismatches;
+    private Optional<ExemptionBudget> budget = Optional.empty();
     private String out = "";
     private String err = "";
 
@@ -143,6 +146,20 @@ class SimulateCommandTest {
     }
 
     @Test
+    void theGateFailsOnANewExemptionAndWritesABudgetThatAllowsIt() throws Exception {
+        budget = Optional.of(ExemptionBudget.parse(""));
+        assertThat(simulate("--gate", "--out", directory.toString())).isOne();
+        assertThat(out)
+                .contains(
+                        "single-fault: invariant 6, etcd had no quorum",
+                        "not in the budget",
+                        "to make these counts the budget: cp");
+        budget = Optional.of(ExemptionBudget.parse(Files.readString(directory.resolve("exemption-budget.txt"))));
+        assertThat(simulate("--gate")).isZero();
+        assertThat(out).contains("PASS: no exemption is new or has grown");
+    }
+
+    @Test
     void profilesInQuorumModeMayLoseNothingWhateverTheSettingsSay() throws Exception {
         var file = Files.writeString(directory.resolve("mine.conf"), "pg_rpo = 1000\n");
         simulate("--profile", "quorum", "--config", file.toString(), "--seeds", "1..20");
@@ -206,6 +223,7 @@ class SimulateCommandTest {
                 "--live --runs x              | --runs 'x': how often, a number from 1 to 999",
                 "--live --network mx          | --network 'mx': it is not PREFIX:RANGE",
                 "--live --profile power-lost  | power-lost cannot be done to real processes",
+                "--live --profile quorum-busy | --live supports neither write_rate nor heavy_tails",
                 "--config none.conf           | none.conf: there is no such file",
                 "--plan none.json             | none.json: there is no such file",
                 "--out /proc/none             | --out '/proc/none': no directory that reports can be written to",
@@ -244,7 +262,8 @@ class SimulateCommandTest {
                     mutants.forEach(progress);
                     return List.copyOf(mutants);
                 },
-                this::otherJvm);
+                this::otherJvm,
+                budget);
     }
 
     /** Says what the made-up trials of such seeds would, and of the first few something else. */

@@ -26,7 +26,9 @@ final class PlanReader {
             "standby_cluster",
             "while_building",
             "faults");
-    private static final List<String> SETTINGS = List.of("pg_rto", "pg_rpo");
+    private static final List<String> OF_THE_WORKLOAD = List.of("write_rate", "local_client", "heavy_tails");
+    private static final List<String> SETTINGS = Stream.concat(Stream.of("pg_rto", "pg_rpo"), OF_THE_WORKLOAD.stream())
+            .toList();
     private static final List<String> OF_EVERY_FAULT = List.of("at", "upon", "after", "lasts", "fault");
     private static final List<String> MOMENTS =
             Arrays.stream(Moment.values()).map(Moment::word).toList();
@@ -50,7 +52,7 @@ final class PlanReader {
         refuseUnknown("", root, FIELDS);
         var settings = root.path("settings");
         if (!settings.isMissingNode() && !settings.isObject()) {
-            refuse("settings", settings, "an object with pg_rto or pg_rpo");
+            refuse("settings", settings, "an object with any of " + String.join(", ", SETTINGS));
         }
         refuseUnknown("settings.", settings, SETTINGS);
         var nodes = nodes(root.path("nodes"));
@@ -64,13 +66,27 @@ final class PlanReader {
                 whole("seed", root.path("seed"), Long.MIN_VALUE),
                 duration("settings.pg_rto", settings.path("pg_rto")).filter(this::isRto),
                 whole("settings.pg_rpo", settings.path("pg_rpo"), 0),
-                new FaultPlan(nodes, offline, standbyCluster, flag(root, "while_building"), faults));
+                new FaultPlan(
+                        nodes, offline, standbyCluster, flag("while_building", root.path("while_building")), faults),
+                workload(settings));
         return errors.isEmpty() ? Optional.of(stored) : Optional.empty();
+    }
+
+    private Optional<Workload> workload(JsonNode settings) {
+        if (OF_THE_WORKLOAD.stream().noneMatch(settings::has)) {
+            return Optional.empty();
+        }
+        var rate = whole("settings.write_rate", settings.path("write_rate"), 0).orElse(0);
+        var localClient = flag("settings.local_client", settings.path("local_client"));
+        var heavyTails = flag("settings.heavy_tails", settings.path("heavy_tails"));
+        return rate > Workload.MOST_BYTES_PER_SECOND
+                ? refuse("settings.write_rate", settings.path("write_rate"), Workload.RATE_RULE)
+                : Optional.of(new Workload(rate, localClient, heavyTails));
     }
 
     /** Whether it is one, or would have to be for what shall happen to it. */
     private boolean standbyCluster(JsonNode root, List<PlannedFault> faults) {
-        var declared = flag(root, "standby_cluster");
+        var declared = flag("standby_cluster", root.path("standby_cluster"));
         var needing = faults.stream()
                 .map(PlannedFault::fault)
                 .filter(fault -> !declared && fault.needsUpstream())
@@ -98,10 +114,9 @@ final class PlanReader {
         return 0;
     }
 
-    private boolean flag(JsonNode root, String name) {
-        var node = root.path(name);
+    private boolean flag(String path, JsonNode node) {
         if (!node.isMissingNode() && !node.isBoolean()) {
-            refuse(name, node, "true or false");
+            refuse(path, node, "true or false");
         }
         return node.asBoolean();
     }

@@ -13,10 +13,16 @@ final class PlanWriter {
         stored.why().ifPresent(why -> into.put("why", why));
         stored.profile().ifPresent(profile -> into.put("profile", profile));
         stored.seed().ifPresent(seed -> into.put("seed", seed));
-        if (stored.rto().isPresent() || stored.rpoBytes().isPresent()) {
+        if (stored.rto().isPresent()
+                || stored.rpoBytes().isPresent()
+                || stored.workload().isPresent()) {
             var settings = into.putObject("settings");
             stored.rto().ifPresent(rto -> settings.put("pg_rto", Seconds.write(rto)));
             stored.rpoBytes().ifPresent(rpo -> settings.put("pg_rpo", rpo));
+            stored.workload()
+                    .ifPresent(workload -> settings.put("write_rate", workload.writeBytesPerSecond())
+                            .put("local_client", workload.localClient())
+                            .put("heavy_tails", workload.heavyTails()));
         }
         into.put("nodes", stored.plan().nodes());
         if (stored.plan().offline() > 0) {

@@ -16,6 +16,9 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
     /** Nothing is planned for later, and nothing lasts longer: no trial does. */
     public static final Duration LATEST = Duration.ofHours(1);
 
+    /** A disk or a process that stalls for no longer than this is slow, and has not failed. */
+    public static final Duration LONGEST_STALL = Duration.ofSeconds(5);
+
     public PlannedFault {
         Require.that(isWithinReach(at), "at %s is not from 0s to %s", at, LATEST);
         Require.that(isWithinReach(lasts), "lasts %s is not from 0s to %s", lasts, LATEST);
@@ -33,6 +36,11 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
     /** Something that is over at once. */
     public static PlannedFault at(Duration at, Fault fault) {
         return new PlannedFault(at, Duration.ZERO, fault);
+    }
+
+    /** Whether it only delays a disk or a process, for at most {@link #LONGEST_STALL}. */
+    public boolean isStall() {
+        return Stalls.KINDS.contains(fault.kind()) && lasts.compareTo(LONGEST_STALL) <= 0;
     }
 
     /** When it is over, since the faults began; at the earliest, when it waits for something. */

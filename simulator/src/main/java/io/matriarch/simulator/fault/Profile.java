@@ -59,7 +59,9 @@ public record Profile(
         /** One to eight at any time; each kind is off in half of the trials. */
         SWARM,
         /** As {@link #SWARM}, from the moment the cluster is declared. */
-        BUILDING
+        BUILDING,
+        /** No failure: stalls of up to five seconds, one after the other, under a {@link Workload#busy} workload. */
+        STALLS
     }
 
     /** So that two may lead beside the leader: what a fault costs and may cost is said of such clusters. */
@@ -193,6 +195,7 @@ public record Profile(
                     case CASCADE -> cascade(chance, room);
                     case MOMENTS -> moments(chance, room);
                     case SWARM, BUILDING -> swarm(chance, room);
+                    case STALLS -> Stalls.draw(kinds, chance, room);
                 });
     }
 
@@ -335,6 +338,9 @@ public record Profile(
                         "quorum-cascade", "two to six faults, each soon after the one before", Style.CASCADE, every));
         add(all, inQuorumMode("quorum-moments", "faults at moments of a change of leaders", Style.MOMENTS, every));
         add(all, inQuorumMode("quorum-swarm", "one to eight faults at any time", Style.SWARM, every));
+        var busy = "a high write rate, heavy-tailed delays and stalls of up to 5 s, and no failure";
+        add(all, "busy", busy, Style.STALLS, Stalls.KINDS);
+        add(all, inQuorumMode("quorum-busy", busy, Style.STALLS, Stalls.KINDS));
         add(
                 all,
                 "unusual",

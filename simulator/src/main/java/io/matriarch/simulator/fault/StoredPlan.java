@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param seed of everything that is not in the plan
  * @param rto {@code pg_rto} of the cluster, where it is not the default
  * @param rpoBytes {@code pg_rpo} of the cluster, where it is not the default
+ * @param workload of its trial; without one no client runs on the primary's host
  */
 public record StoredPlan(
         Optional<String> name,
@@ -21,7 +22,20 @@ public record StoredPlan(
         OptionalLong seed,
         Optional<Duration> rto,
         OptionalLong rpoBytes,
-        FaultPlan plan) {
+        FaultPlan plan,
+        Optional<Workload> workload) {
+
+    /** One that says nothing of the workload. */
+    public StoredPlan(
+            Optional<String> name,
+            Optional<String> why,
+            Optional<String> profile,
+            OptionalLong seed,
+            Optional<Duration> rto,
+            OptionalLong rpoBytes,
+            FaultPlan plan) {
+        this(name, why, profile, seed, rto, rpoBytes, plan, Optional.empty());
+    }
 
     /** The plan of a seed, with nothing to say about it. */
     public static StoredPlan of(long seed, FaultPlan plan) {
@@ -37,6 +51,6 @@ public record StoredPlan(
 
     /** With a name and the reason for keeping it. */
     public StoredPlan named(String newName, String reason) {
-        return new StoredPlan(Optional.of(newName), Optional.of(reason), profile, seed, rto, rpoBytes, plan);
+        return new StoredPlan(Optional.of(newName), Optional.of(reason), profile, seed, rto, rpoBytes, plan, workload);
     }
 }

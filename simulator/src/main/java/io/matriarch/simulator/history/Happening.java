@@ -31,9 +31,16 @@ public sealed interface Happening {
      * @param write its number, counted up over all clients
      * @param end where the WAL of its commit ends
      * @param sentNanos when the client sent it
+     * @param local whether the client runs on the host of {@code by}: such a write can be lost, and ends no outage
      */
-    record WriteAcknowledged(long write, InstanceId by, Timeline timeline, Lsn end, long sentNanos)
-            implements Happening {}
+    record WriteAcknowledged(long write, InstanceId by, Timeline timeline, Lsn end, long sentNanos, boolean local)
+            implements Happening {
+
+        /** To a client on the network. */
+        public WriteAcknowledged(long write, InstanceId by, Timeline timeline, Lsn end, long sentNanos) {
+            this(write, by, timeline, end, sentNanos, false);
+        }
+    }
 
     /** A write was refused, or found nobody: it is not committed. */
     record WriteFailed(long write, String why, long sentNanos) implements Happening {}

@@ -9,9 +9,11 @@ import io.matriarch.simulator.history.Happening.WriteAcknowledged;
 import io.matriarch.simulator.history.Happening.WriteFailed;
 import io.matriarch.simulator.history.Happening.WriteUnknown;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -27,8 +29,10 @@ public final class Checkers implements History.Listener {
     private final Verdicts verdicts;
     private final OutageWithinRto outages;
     private final LossWithinRpo losses;
+    private final SlowIsNotDead stalls;
     private final Checker[] all;
     private final Checker[] ofWrites;
+    private final Checker[] ofLocalWrites;
     private final Checker[] ofReports;
     private long nowNanos;
     private boolean ended;
@@ -42,11 +46,13 @@ public final class Checkers implements History.Listener {
         rpo = new Rpo(bounds.rpoBytes());
         outages = new OutageWithinRto(scene.troubles(), verdicts, bounds, usual);
         losses = new LossWithinRpo(scene, windows, revocations, verdicts, rpo);
+        stalls = new SlowIsNotDead(scene, verdicts);
         var fromOutside = Stream.of(
                 new NoWriteOnAnOldTimeline(scene, windows, verdicts, rpo),
                 outages,
                 new ConvergesAfterHealing(scene, verdicts),
                 new NoFlapping(scene, verdicts),
+                stalls,
                 new NoFailoverWithoutAFault(scene, verdicts, bounds.rto()),
                 new NothingOverAndOver(verdicts),
                 new NoOperationStuck(scene, verdicts));
@@ -54,7 +60,17 @@ public final class Checkers implements History.Listener {
                 ? fromOutside.toArray(Checker[]::new)
                 : Stream.concat(fromOutside, omniscient(bounds, disks, windows)).toArray(Checker[]::new);
         ofWrites = Stream.of(all).filter(Checker::hearsWrites).toArray(Checker[]::new);
+        ofLocalWrites = Stream.of(ofWrites)
+                .filter(checker -> !judgesAvailability(checker))
+                .toArray(Checker[]::new);
         ofReports = Stream.of(all).filter(Checker::hearsReports).toArray(Checker[]::new);
+    }
+
+    /** A primary that only a client on its own host can write to is not available. */
+    private static boolean judgesAvailability(Checker checker) {
+        return checker instanceof OutageWithinRto
+                || checker instanceof ConvergesAfterHealing
+                || checker instanceof WhoCanLeadLeads;
     }
 
     /** Those that have to know what nobody outside sees. */
@@ -128,6 +144,16 @@ public final class Checkers implements History.Listener {
         return new Checkers(bounds, null, false, sink);
     }
 
+    /** The trial has stalls and no failure: every change of primary and every killed process is a violation. Call it before the trial begins. */
+    public void allowNoFailover() {
+        stalls.enable();
+    }
+
+    /** What was counted after {@link #allowNoFailover}; empty without that call. */
+    public Optional<Disruptions> disruptions() {
+        return stalls.disruptions();
+    }
+
     /** What the journal said before the trial began: nobody is judged by it. */
     public void recall(List<EventPersisted> earlier) {
         earlier.forEach(event -> scene.on(0, event));
@@ -139,8 +165,8 @@ public final class Checkers implements History.Listener {
             return;
         }
         nowNanos = atNanos;
-        if (happening instanceof WriteAcknowledged) {
-            tell(ofWrites, atNanos, happening);
+        if (happening instanceof WriteAcknowledged write) {
+            tell(write.local() ? ofLocalWrites : ofWrites, atNanos, happening);
             return;
         }
         if (happening instanceof WriteFailed || happening instanceof WriteUnknown) {

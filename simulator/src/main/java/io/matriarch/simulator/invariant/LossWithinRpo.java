@@ -28,9 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Acknowledged bytes lost {@code <= pg_rpo}. A failover may lose what the candidate was known to lack, up to {@code pg_rpo}; what
- * the old leader acknowledged after its last report nobody could know, so that counts as a loss and not against the bound. What it
- * acknowledged after its successor had been chosen does, and where it was held for fenced, nothing of that may be lost at all, unless it came
+ * Acknowledged bytes lost {@code <= pg_rpo}. A failover may lose up to {@code pg_rpo}. Beyond that it may lose what is
+ * written between two checks of the replication lag, at most the WAL acknowledged in the old primary's busiest half second, and only
+ * if the excess was not known at the decision: that is an {@link Exemption}, and is shown as loss. What the old primary
+ * acknowledged after its successor had been chosen counts against {@code pg_rpo} alone, and where it was held for fenced, nothing of that may be lost at all, unless it came
  * back out of etcd's reach before anybody was told of the successor. A
  * switchover, a restart and whatever else nobody decided may lose nothing: a decision counts once, for the moment at which who was
  * chosen becomes writable. Out of scope, and named in the loss: what an operator forced, what was acknowledged in a window that
@@ -40,6 +41,9 @@ final class LossWithinRpo implements Checker {
 
     /** What somebody had reported so long before a decision may be what it was decided on. */
     private static final long REPORT_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** An async primary checks its lag every 250 ms; the documented remainder beyond {@code pg_rpo} is what it writes in this time. */
+    private static final Duration BETWEEN_TWO_CHECKS = Duration.ofMillis(500);
 
     private final Scene scene;
     private final Windows windows;
@@ -194,18 +198,30 @@ final class LossWithinRpo implements Checker {
                     "%s acknowledged writes that are lost as %s becomes writable, after that had been chosen: it was not fenced"
                             .formatted(gone.from(), gone.to()));
         } else if (excluded.isEmpty() && gone.bytes() > mayLose) {
-            if (knownLost > mayLose) {
+            var remainder =
+                    mayLose == 0 || knownLost > mayLose ? 0 : losses.mostAcknowledgedWithin(BETWEEN_TWO_CHECKS, gone);
+            if (gone.bytes() - mayLose > remainder && remainder > 0) {
+                excluded = Optional.of(Exemption.UNREPORTED_LOSS.reason());
+            } else if (gone.bytes() - mayLose > remainder) {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         gone.atNanos(),
-                        "%d acknowledged writes of %s, %d bytes, are lost as %s becomes writable; %d bytes may be"
-                                .formatted(gone.writes(), gone.from(), gone.bytes(), gone.to(), mayLose));
+                        "%d acknowledged writes of %s, %d bytes, are lost as %s becomes writable; %d bytes may be%s"
+                                .formatted(
+                                        gone.writes(),
+                                        gone.from(),
+                                        gone.bytes(),
+                                        gone.to(),
+                                        mayLose,
+                                        remainder == 0
+                                                ? ""
+                                                : ", and %d more written between two checks".formatted(remainder)));
             } else {
-                excluded = Optional.of("the old leader had acknowledged more than it had reported");
+                excluded = Optional.of(Exemption.WRITTEN_BETWEEN_TWO_CHECKS.reason());
             }
         }
         if (excluded.isEmpty() && rpo.isRaised()) {
-            excluded = Optional.of("durability mode async had been declared");
+            excluded = Optional.of(Exemption.ASYNC_DECLARED.reason());
         }
         all.add(new Loss(cause(gone.atNanos()), gone.atNanos(), gone.bytes(), gone.writes(), excluded));
     }
@@ -225,7 +241,7 @@ final class LossWithinRpo implements Checker {
 
     private Optional<String> exclusion(Losses.Gone gone, Optional<Decided> decided) {
         if (decided.filter(Decided::forced).isPresent()) {
-            return Optional.of("an operator forced the failover");
+            return Optional.of(Exemption.FORCED_FAILOVER.reason());
         }
         if (gone.window().isPresent()) {
             return gone.window();
@@ -237,7 +253,7 @@ final class LossWithinRpo implements Checker {
                                 && !gone.to().equals(gone.from())
                                 && trouble.beganNanos() <= gone.atNanos()
                                 && trouble.beganNanos() >= decided.get().atNanos() - REPORT_NANOS);
-        return powerless ? Optional.of("the new leader had lost WAL with its power") : Optional.empty();
+        return powerless ? Optional.of(Exemption.CANDIDATE_LOST_POWER.reason()) : Optional.empty();
     }
 
     private String cause(long atNanos) {

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a server may outlive its authority all the same: what the design admits of durability mode async. Nothing else is an
- * excuse, and what was excused is counted.
+ * When a server may outlive its authority all the same: each reason is an {@link Exemption}, and is counted.
  */
 final class Windows {
 
@@ -51,27 +50,29 @@ final class Windows {
      */
     Optional<String> lapse(InstanceId instance, long atNanos) {
         if (revocations.isRevoked(instance)) {
-            return Optional.of("its standbys were taken away, and it had not heard of that");
+            return Optional.of(Exemption.STANDBYS_DETACHED.reason());
         }
         if (atNanos - scene.keyDeletedNanos() <= lease.ttl().toNanos()) {
-            return Optional.of("somebody had deleted the leader key, and its lease went on");
+            return Optional.of(Exemption.LEADER_KEY_DELETED.reason());
         }
         if (isPromotedByHand(instance, atNanos) || isPromotedWithoutAnAgent(instance, atNanos)) {
-            return Optional.of("somebody had promoted it by hand");
+            return Optional.of(Exemption.PROMOTED_BY_HAND.reason());
         }
         for (var trouble : scene.troubles().all()) {
             if (trouble.hits(instance)) {
                 if (trouble.fault() instanceof Fault.MachineStalled && isFeltAwake(trouble, instance, atNanos)) {
-                    return Optional.of("machine stalled past its lease");
+                    return Optional.of(Exemption.MACHINE_PAUSED.reason());
                 }
                 if (trouble.fault() instanceof Fault.ClockRate(var _, var rate)
                         && !isCoveredByTheMargin(rate)
                         && trouble.isFelt(atNanos, reckonedWrongNanos())) {
-                    return Optional.of("clock slower than the margin covers");
+                    return Optional.of(Exemption.CLOCK_TOO_SLOW.reason());
                 }
             }
         }
-        return isLeftAlone(instance, atNanos) ? Optional.of("agent and deadman gone at once") : Optional.empty();
+        return isLeftAlone(instance, atNanos)
+                ? Optional.of(Exemption.AGENT_AND_WATCHDOG_GONE.reason())
+                : Optional.empty();
     }
 
     /**
@@ -103,15 +104,15 @@ final class Windows {
     Optional<String> lapseInQuorum(InstanceId instance, long atNanos) {
         if (isPromotedByHand(instance, atNanos)) {
             if (isPromotedWithoutAnAgent(instance, atNanos)) {
-                return Optional.of("somebody had promoted it by hand when it had no agent");
+                return Optional.of(Exemption.QUORUM_PROMOTED_BY_HAND_WITHOUT_AGENT.reason());
             }
             if (scene.troubles().all().stream()
                     .anyMatch(trouble -> trouble.fault() instanceof Fault.LeaderKeyOverwritten
                             && trouble.isFelt(atNanos, SEEN_NANOS))) {
-                return Optional.of("somebody had promoted it by hand, and had kept the leader key from it");
+                return Optional.of(Exemption.QUORUM_PROMOTED_BY_HAND_KEY_OVERWRITTEN.reason());
             }
             if (isAboutToLead(instance)) {
-                return Optional.of("somebody had promoted it by hand as it was about to take the leader key");
+                return Optional.of(Exemption.QUORUM_PROMOTED_BY_HAND_BEFORE_KEY.reason());
             }
         }
         return Optional.empty();
@@ -160,7 +161,7 @@ final class Windows {
     Optional<String> lapseOfAStart(InstanceId instance, long atNanos) {
         return lapse(instance, atNanos)
                 .or(() -> mayNotKnowThatItStoodStill(instance, atNanos)
-                        ? Optional.of("machine stalled past its lease")
+                        ? Optional.of(Exemption.MACHINE_PAUSED.reason())
                         : Optional.empty());
     }
 

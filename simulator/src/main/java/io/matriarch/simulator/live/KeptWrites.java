@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.WriteAcknowledged;
+import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.live.Observations.Seen;
@@ -94,7 +95,7 @@ final class KeptWrites {
                 atNanos,
                 bytes,
                 lost.size(),
-                forced ? Optional.of("an operator forced the failover") : Optional.empty()));
+                forced ? Optional.of(Exemption.FORCED_FAILOVER.reason()) : Optional.empty()));
     }
 
     /** From where the timeline was left to the end of its last lost write; from its first lost one when it never was. */

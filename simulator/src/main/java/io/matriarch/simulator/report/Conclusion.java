@@ -88,7 +88,9 @@ public final class Conclusion {
                 tally.coverageReport(),
                 mutants,
                 determinism.stream().findFirst(),
-                live.stream().findFirst());
+                live.stream().findFirst(),
+                tally.exemptions(),
+                tally.needlessFailovers());
     }
 
     private String verdict(Outcome outcome, Report.Settings shown, List<Report.Figure> figures) {
@@ -138,7 +140,10 @@ public final class Conclusion {
                 settings.faultsUntil().toMillis(),
                 timings(Timings.of(cluster)),
                 settings.calibration().name(),
-                calibration(settings.calibration()));
+                calibration(settings.calibration()),
+                settings.workload().writeBytesPerSecond(),
+                settings.workload().localClient(),
+                settings.workload().heavyTails());
     }
 
     private static SortedMap<String, Long> timings(Timings timings) {

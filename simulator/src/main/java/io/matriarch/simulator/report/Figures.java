@@ -13,7 +13,7 @@ final class Figures {
 
     private static final long ASYNC_P99_MS = 20_000;
     private static final long QUORUM_P99_MS = 3_000;
-    private static final double TRIALS_PER_SECOND_PER_CORE = 300;
+
     private static final int MUTANTS = 25;
 
     private final RunFacts facts;
@@ -30,7 +30,7 @@ final class Figures {
         return List.copyOf(figures);
     }
 
-    /** What those that were missed mean for the run. Speed means nothing for it: machines differ. */
+    /** What those that were missed mean for the run.  */
     Outcome outcome() {
         return outcome;
     }
@@ -45,17 +45,8 @@ final class Figures {
                 settings.rto().toMillis(),
                 Words.millis(rto.max()),
                 Outcome.SLA_MISSED);
-        var rpo = tally.rpo().perOutage();
-        bound(
-                "RPO, worst",
-                "at most pg_rpo, " + Words.bytes(settings.rpoBytes()),
-                rpo.count() == 0 ? Optional.empty() : Optional.of(rpo.max()),
-                settings.rpoBytes(),
-                Words.bytes(rpo.max()),
-                Outcome.SAFETY_VIOLATED);
-        if (!facts.live()) {
-            speed(tally.trials());
-        }
+        loss(tally.rpo());
+        tally.needlessFailovers().ifPresent(this::needless);
         return this;
     }
 
@@ -91,13 +82,40 @@ final class Figures {
         outcome = met ? outcome : outcome.and(whenMissed);
     }
 
-    private void speed(long trials) {
-        var rate = facts.perSecond(trials) / facts.cores();
-        figures.add(new Figure(
-                "trials per second and core",
-                "at least " + Words.rate(TRIALS_PER_SECOND_PER_CORE),
-                Words.rate(rate),
-                rate >= TRIALS_PER_SECOND_PER_CORE ? Status.MET : Status.SLOW));
+    /** Shows the worst of all losses; only one without an exemption fails the run. */
+    private void loss(Report.Rpo rpo) {
+        var name = "RPO, worst";
+        var most = settings.rpoBytes();
+        var target = "at most pg_rpo, " + Words.bytes(most);
+        var all = rpo.allPerOutage();
+        if (all.max() > most && rpo.perOutage().max() <= most) {
+            figures.add(new Figure(name, target, Words.bytes(all.max()), Status.EXEMPT));
+        } else {
+            bound(
+                    name,
+                    target,
+                    all.count() == 0 ? Optional.empty() : Optional.of(all.max()),
+                    most,
+                    Words.bytes(all.max()),
+                    Outcome.SAFETY_VIOLATED);
+        }
+    }
+
+    private void needless(Report.NeedlessFailovers needless) {
+        bound(
+                "needless failovers",
+                "none",
+                Optional.of(needless.trialsWithFailover()),
+                0,
+                "in %s of %s, with %s of primary and %s killed"
+                        .formatted(
+                                Words.count(needless.trialsWithFailover()),
+                                Words.counted(needless.trials(), "trial"),
+                                Words.counted(needless.leaderChanges(), "change"),
+                                needless.killedProcesses() == 1
+                                        ? "1 process"
+                                        : Words.count(needless.killedProcesses()) + " processes"),
+                Outcome.SAFETY_VIOLATED);
     }
 
     Figures mutants(List<Report.MutantRow> mutants) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * What came of a run: what {@code report.json} says, and what the page shows. Times are in milliseconds and losses in bytes unless
@@ -15,9 +16,11 @@ import java.util.SortedMap;
  * @param figures those the simulator and the product are measured by
  * @param worst at most ten seeds, the worst first
  * @param exclusions what the bounds do not apply to, and why
- * @param excuses where an invariant did not hold in a way that the design admits
+ * @param excuses where an invariant did not hold under an exemption
  * @param mutants empty when none were planted
  * @param live when all was real: how the simulator compares
+ * @param exemptions the excuses and the excluded losses, known bugs apart from limits of the design
+ * @param needlessFailovers of the trials with stalls and no failure; empty when there were none
  */
 public record Report(
         int format,
@@ -37,7 +40,9 @@ public record Report(
         Coverage coverage,
         List<MutantRow> mutants,
         Optional<Determinism> determinism,
-        Optional<Live> live) {
+        Optional<Live> live,
+        Exemptions exemptions,
+        Optional<NeedlessFailovers> needlessFailovers) {
 
     public static final int FORMAT = 1;
 
@@ -49,6 +54,49 @@ public record Report(
         exclusions = List.copyOf(exclusions);
         excuses = List.copyOf(excuses);
         mutants = List.copyOf(mutants);
+    }
+
+    /** One without exemptions and needless failovers. */
+    public Report(
+            int format,
+            Outcome outcome,
+            int exitCode,
+            String verdict,
+            Run run,
+            Settings settings,
+            Rto rto,
+            Rpo rpo,
+            List<Figure> figures,
+            List<ViolationRow> violations,
+            List<FaultRow> faults,
+            List<WorstSeed> worst,
+            List<Exclusion> exclusions,
+            List<Excuse> excuses,
+            Coverage coverage,
+            List<MutantRow> mutants,
+            Optional<Determinism> determinism,
+            Optional<Live> live) {
+        this(
+                format,
+                outcome,
+                exitCode,
+                verdict,
+                run,
+                settings,
+                rto,
+                rpo,
+                figures,
+                violations,
+                faults,
+                worst,
+                exclusions,
+                excuses,
+                coverage,
+                mutants,
+                determinism,
+                live,
+                new Exemptions(List.of(), List.of()),
+                Optional.empty());
     }
 
     /**
@@ -93,7 +141,39 @@ public record Report(
             long faultsUntilMs,
             SortedMap<String, Long> timingsMs,
             String calibrationName,
-            SortedMap<String, DelayRow> calibration) {}
+            SortedMap<String, DelayRow> calibration,
+            long writeBytesPerSecond,
+            boolean localClient,
+            boolean heavyTails) {
+
+        /** Of small transactions over the network. */
+        public Settings(
+                long pgRtoMs,
+                long pgRpoBytes,
+                String mode,
+                int leastNodes,
+                int mostNodes,
+                long trialMs,
+                long faultsUntilMs,
+                SortedMap<String, Long> timingsMs,
+                String calibrationName,
+                SortedMap<String, DelayRow> calibration) {
+            this(
+                    pgRtoMs,
+                    pgRpoBytes,
+                    mode,
+                    leastNodes,
+                    mostNodes,
+                    trialMs,
+                    faultsUntilMs,
+                    timingsMs,
+                    calibrationName,
+                    calibration,
+                    0,
+                    false,
+                    false);
+        }
+    }
 
     /** A delay of the calibration. */
     public record DelayRow(double p50Ms, double p99Ms) {}
@@ -120,18 +200,67 @@ public record Report(
     }
 
     /**
-     * Acknowledged WAL that was lost in scope.
+     * Acknowledged WAL that was lost. The first three components leave out losses under an exemption; the others are all that clients saw.
      *
-     * @param perOutage bytes for every outage, 0 for those that lost nothing
+     * @param perOutage bytes for every loss, and 0 for every outage in scope that lost nothing
      * @param losses how often anything was lost
      * @param writes acknowledged writes that were lost, in all
      */
-    public record Rpo(Distribution perOutage, long losses, long writes) {}
+    public record Rpo(
+            Distribution perOutage,
+            long losses,
+            long writes,
+            Distribution allPerOutage,
+            long allLosses,
+            long allWrites) {
+
+        /** Where no loss is under an exemption. */
+        public Rpo(Distribution perOutage, long losses, long writes) {
+            this(perOutage, losses, writes, perOutage, losses, writes);
+        }
+    }
+
+    /** Where an invariant or {@code pg_rpo} did not hold and the trial passed all the same. */
+    public record Exemptions(List<ExemptionRow> knownBugs, List<ExemptionRow> designLimits) {
+
+        public Exemptions {
+            knownBugs = List.copyOf(knownBugs);
+            designLimits = List.copyOf(designLimits);
+        }
+
+        /** The known bugs, then the limits of the design. */
+        public List<ExemptionRow> all() {
+            return Stream.concat(knownBugs.stream(), designLimits.stream()).toList();
+        }
+    }
+
+    /**
+     * One exemption from one invariant.
+     *
+     * @param trials that needed it
+     * @param mostLostBytes of the losses under it; 0 when there were none
+     */
+    public record ExemptionRow(int invariant, String reason, long times, long trials, long mostLostBytes) {}
+
+    /**
+     * What happened in the trials with stalls and no failure.
+     *
+     * @param trialsWithFailover those with a change of primary or a killed process
+     * @param journalEvents in all of them, after the cluster was built
+     * @param mostJournalEvents in one trial
+     */
+    public record NeedlessFailovers(
+            long trials,
+            long trialsWithFailover,
+            long leaderChanges,
+            long killedProcesses,
+            long journalEvents,
+            long mostJournalEvents) {}
 
     /**
      * One figure and its bound.
      *
-     * @param status MET, MISSED, SLOW, or NOT_MEASURED with the reason in {@code measured}
+     * @param status MET, MISSED, EXEMPT, or NOT_MEASURED with the reason in {@code measured}
      */
     public record Figure(String name, String target, String measured, Status status) {}
 
@@ -139,9 +268,11 @@ public record Report(
     public enum Status {
         MET,
         MISSED,
-        /** As {@link #MISSED}, where it says something of this machine and nothing of what was simulated. */
+        /** Occurs in stored reports only: no figure has it. */
         SLOW,
-        NOT_MEASURED
+        NOT_MEASURED,
+        /** The bound was exceeded, each time under an exemption. */
+        EXEMPT
     }
 
     /**
@@ -162,6 +293,7 @@ public record Report(
      *
      * @param trials in which it occurred
      * @param outages in scope that it began
+     * @param rpoMax the greatest loss after it, under an exemption or not
      * @param violations trials with it in which an invariant did not hold; other faults of the trial may have done it
      * @param excluded outages and losses that are not counted
      */
@@ -198,7 +330,7 @@ public record Report(
     public record Exclusion(String reason, long outages, long longestMs, long losses, long mostBytes) {}
 
     /**
-     * An invariant that did not hold, or was not judged, in a way that the design admits: durability mode async leaves such windows.
+     * An invariant that did not hold, or was not judged, under an exemption.
      *
      * @param trials in which that happened
      */

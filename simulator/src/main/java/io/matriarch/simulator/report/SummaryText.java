@@ -4,7 +4,6 @@ import io.matriarch.simulator.report.Report.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** A report that is read in ten seconds: the lines for a terminal. */
 public final class SummaryText {
@@ -24,6 +23,7 @@ public final class SummaryText {
         }
         report.live().ifPresent(live -> compared(live, lines));
         figures(report, lines);
+        report.needlessFailovers().ifPresent(needless -> lines.add(journal(needless)));
         violations(report, lines);
         exclusions(report, lines);
         lines.addAll(admitted(report));
@@ -49,8 +49,8 @@ public final class SummaryText {
         lines.add(row("  fence, lease", rto.parts().fence(), true));
         lines.add(row("  promote", rto.parts().promote(), true));
         lines.add(row("  route", rto.parts().route(), true));
-        lines.add(row("RPO", report.rpo().perOutage(), false) + "   lost something: "
-                + Words.counted(report.rpo().losses(), "time"));
+        lines.add(row("RPO", report.rpo().allPerOutage(), false) + "   lost something: "
+                + Words.counted(report.rpo().allLosses(), "time"));
         lines.add("");
     }
 
@@ -66,15 +66,13 @@ public final class SummaryText {
 
     private static String simulated(Report report) {
         var run = report.run();
-        return "%s of profile %s, seeds %s, %s virtual hours in %s: %s trials/s, %s per core; calibration %s"
+        return "%s of profile %s, seeds %s, %s virtual hours in %s; calibration %s"
                 .formatted(
                         Words.counted(run.trials(), "trial"),
                         run.profile(),
                         run.seeds(),
                         Words.rate(run.virtualHours()),
                         Words.millis(Math.round(run.wallSeconds() * 1e3)),
-                        Words.rate(run.trialsPerSecond()),
-                        Words.rate(run.trialsPerSecondPerCore()),
                         report.settings().calibrationName());
     }
 
@@ -151,6 +149,7 @@ public final class SummaryText {
             case MET -> "met";
             case MISSED -> "MISSED";
             case SLOW -> "slow";
+            case EXEMPT -> "EXEMPT";
             case NOT_MEASURED -> "";
         };
     }
@@ -176,29 +175,45 @@ public final class SummaryText {
         }
     }
 
-    /** What was let pass because the design admits it, in a line; none when there was nothing. */
+    private static String journal(Report.NeedlessFailovers needless) {
+        return "        journal events without a failure: %s, at most %s in one trial"
+                .formatted(Words.count(needless.journalEvents()), Words.count(needless.mostJournalEvents()));
+    }
+
+    /** The exemptions that trials needed, known bugs apart from limits of the design; no line when there were none. */
     public static List<String> admitted(Report report) {
-        if (report.excuses().isEmpty()) {
-            return List.of();
+        return exemptions(report.exemptions());
+    }
+
+    /** As {@link #admitted}, of trials without a report. */
+    public static List<String> exemptions(Report.Exemptions needed) {
+        var lines = new ArrayList<String>();
+        exemptions("known bugs", needed.knownBugs(), lines);
+        exemptions("limits of the design", needed.designLimits(), lines);
+        return lines;
+    }
+
+    private static void exemptions(String kind, List<Report.ExemptionRow> rows, List<String> lines) {
+        if (!rows.isEmpty()) {
+            lines.add("        exemptions, %s:".formatted(kind));
         }
-        return List.of("        admitted, by invariant, in so many trials: "
-                + report.excuses().stream()
-                        .map(excuse -> "%d %s (%s)"
-                                .formatted(excuse.invariant(), excuse.reason(), Words.count(excuse.trials())))
-                        .collect(Collectors.joining(", ")));
+        for (var row : rows) {
+            lines.add("          invariant %d, %s: %s%s"
+                    .formatted(
+                            row.invariant(),
+                            row.reason(),
+                            Words.counted(row.trials(), "trial"),
+                            row.mostLostBytes() == 0 ? "" : ", lost up to " + Words.bytes(row.mostLostBytes())));
+        }
     }
 
     private static void exclusions(Report report, List<String> lines) {
         var outages = report.exclusions().stream()
                 .mapToLong(Report.Exclusion::outages)
                 .sum();
-        var losses =
-                report.exclusions().stream().mapToLong(Report.Exclusion::losses).sum();
-        if (outages + losses > 0) {
-            lines.add("        not counted: %s and %s that no bound applies to; the report says why"
-                    .formatted(
-                            Words.counted(outages, "outage"),
-                            losses == 1 ? "1 loss" : Words.count(losses) + " losses"));
+        if (outages > 0) {
+            lines.add("        not counted: %s that pg_rto does not apply to; the report says why"
+                    .formatted(Words.counted(outages, "outage")));
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.matriarch.simulator.report;
 
+import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
+import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.trial.TrialResult;
@@ -9,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -20,7 +23,9 @@ public final class Tally {
     private static final int SEEDS_KEPT = 10;
 
     private final OutageSample outages = new OutageSample();
-    private final Sample lostPerOutage = new Sample();
+    private final LossTally lostInScope = new LossTally();
+    private final LossTally lost = new LossTally();
+    private final ExemptionTally exemptions = new ExemptionTally();
     private final Map<Invariant, Broken> broken = new EnumMap<>(Invariant.class);
     private final TreeMap<String, FaultTally> faults = new TreeMap<>();
     private final TreeMap<String, Excluded> excluded = new TreeMap<>();
@@ -30,10 +35,9 @@ public final class Tally {
     private Outcome outcome = Outcome.PASSED;
     private long trials;
     private long violated;
-    private long excusedTrials;
+    private Report.NeedlessFailovers needless = new Report.NeedlessFailovers(0, 0, 0, 0, 0, 0);
     private long virtualNanos;
-    private long losses;
-    private long lostWrites;
+
     private long worstRtoMs;
 
     /** An invariant that did not hold in some trials. */
@@ -59,15 +63,12 @@ public final class Tally {
         result.losses().forEach(this::loss);
         var inScope =
                 result.outages().stream().filter(o -> o.excluded().isEmpty()).count();
-        var lossesInScope =
-                result.losses().stream().filter(l -> l.excluded().isEmpty()).count();
-        for (var lossless = lossesInScope; lossless < inScope; lossless++) {
-            lostPerOutage.add(0);
-        }
+        lostInScope.add(
+                result.losses().stream().filter(l -> l.excluded().isEmpty()).toList(), inScope);
+        lost.add(result.losses(), inScope);
         result.coverage().forEach(this::coverage);
-        if (result.coverage().keySet().stream().anyMatch(branch -> branch.startsWith(TrialResult.EXCUSED))) {
-            excusedTrials++;
-        }
+        exemptions.add(result);
+        result.disruptions().ifPresent(this::disruptions);
         for (var fault : WorstSeeds.faults(result)) {
             fault(fault).trial(!result.violations().isEmpty());
         }
@@ -120,12 +121,18 @@ public final class Tally {
             reason.losses++;
             reason.mostBytes = Math.max(reason.mostBytes, loss.bytes());
             fault(loss.cause()).exclude();
-        } else {
-            losses++;
-            lostWrites += loss.writes();
-            lostPerOutage.add(loss.bytes());
-            fault(loss.cause()).loss(loss.bytes());
         }
+        fault(loss.cause()).loss(loss.bytes());
+    }
+
+    private void disruptions(Disruptions trial) {
+        needless = new Report.NeedlessFailovers(
+                needless.trials() + 1,
+                needless.trialsWithFailover() + (trial.hasFailover() ? 1 : 0),
+                needless.leaderChanges() + trial.leaderChanges(),
+                needless.killedProcesses() + trial.killedProcesses(),
+                needless.journalEvents() + trial.journalEvents(),
+                Math.max(needless.mostJournalEvents(), trial.journalEvents()));
     }
 
     private void coverage(String branch, int times) {
@@ -154,9 +161,18 @@ public final class Tally {
         return violated;
     }
 
-    /** Trials in which something was let pass that the design admits. */
-    synchronized long excusedTrials() {
-        return excusedTrials;
+    /** Trials that needed an exemption of that kind. */
+    synchronized long exemptedTrials(Exemption.Kind kind) {
+        return exemptions.trials(kind);
+    }
+
+    /** The exemptions that trials needed. */
+    public synchronized Report.Exemptions exemptions() {
+        return exemptions.rows();
+    }
+
+    synchronized Optional<Report.NeedlessFailovers> needlessFailovers() {
+        return Optional.of(needless).filter(counted -> counted.trials() > 0);
     }
 
     public synchronized double virtualHours() {
@@ -173,7 +189,7 @@ public final class Tally {
     }
 
     synchronized Report.Rpo rpo() {
-        return new Report.Rpo(lostPerOutage.distribution(), losses, lostWrites);
+        return lostInScope.beside(lost);
     }
 
     synchronized List<Report.ViolationRow> violationRows() {

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.report.Report.Status;
 import java.util.ArrayList;
@@ -62,16 +63,16 @@ final class Verdict {
                                             .formatted(figure.name(), figure.measured(), figure.target()))
                                     .orElse("see the figures"));
         }
-        return tally.trials() == 0
-                ? "Nothing was run."
-                : "Everything held in %s: no invariant was violated%s.".formatted(trials, excused(tally));
+        return tally.trials() == 0 ? "Nothing was run." : passed(tally, trials);
     }
 
-    private static String excused(Tally tally) {
-        return tally.excusedTrials() == 0
-                ? ""
-                : " outside the windows that the design admits; %s had one"
-                        .formatted(Words.counted(tally.excusedTrials(), "trial"));
+    private static String passed(Tally tally, String trials) {
+        var bugs = tally.exemptedTrials(Exemption.Kind.KNOWN_BUG);
+        var limits = tally.exemptedTrials(Exemption.Kind.DESIGN_LIMIT);
+        return bugs + limits == 0
+                ? "Everything held in %s: no invariant was violated.".formatted(trials)
+                : "No invariant was violated in %s except under exemptions: known bugs in %s, limits of the design in %s."
+                        .formatted(trials, Words.counted(bugs, "trial"), Words.counted(limits, "trial"));
     }
 
     private static Invariant.Kind kind(Report.ViolationRow row) {
@@ -84,12 +85,14 @@ final class Verdict {
 
     private List<String> promises(Tally tally) {
         var rto = tally.rto().total();
-        var rpo = tally.rpo().perOutage();
+        var rpo = tally.rpo();
         if (tally.trials() == 0) {
             return List.of();
         }
         if (rto.count() == 0) {
-            return List.of("No outage was in scope, so nothing is known of RTO and RPO.");
+            return rpo.allLosses() == 0
+                    ? List.of("No outage was in scope, so nothing is known of RTO and RPO.")
+                    : List.of("No outage was in scope, so nothing is known of RTO.", loss(rpo));
         }
         return List.of(
                 "With these settings RTO p99 is %s, worst %s; pg_rto %s %s."
@@ -98,12 +101,22 @@ final class Verdict {
                                 Words.millis(rto.max()),
                                 Words.millis(settings.pgRtoMs()),
                                 margin(settings.pgRtoMs() - rto.max(), true)),
-                "RPO p99 is %s, worst %s; pg_rpo %s %s."
-                        .formatted(
-                                Words.bytes(rpo.p99()),
-                                Words.bytes(rpo.max()),
-                                Words.bytes(settings.pgRpoBytes()),
-                                margin(settings.pgRpoBytes() - rpo.max(), false)));
+                loss(rpo));
+    }
+
+    /** Of all that clients lost, under an exemption or not. */
+    private String loss(Report.Rpo rpo) {
+        var all = rpo.allPerOutage();
+        var left = settings.pgRpoBytes() - all.max();
+        var exempt = left < 0 && rpo.perOutage().max() <= settings.pgRpoBytes();
+        return "RPO p99 is %s, worst %s; pg_rpo %s %s."
+                .formatted(
+                        Words.bytes(all.p99()),
+                        Words.bytes(all.max()),
+                        Words.bytes(settings.pgRpoBytes()),
+                        exempt
+                                ? "is exceeded by %s under an exemption".formatted(Words.bytes(-left))
+                                : margin(left, false));
     }
 
     private static String margin(long left, boolean isTime) {

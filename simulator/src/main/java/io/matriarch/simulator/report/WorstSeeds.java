@@ -29,11 +29,8 @@ final class WorstSeeds {
         var longest = result.outages().stream()
                 .filter(outage -> outage.excluded().isEmpty())
                 .max(Comparator.comparing(Outage::total));
-        var lost = result.losses().stream()
-                .filter(loss -> loss.excluded().isEmpty())
-                .mapToLong(Loss::bytes)
-                .max()
-                .orElse(0);
+        var lost = result.losses().stream().mapToLong(Loss::bytes).max().orElse(0);
+
         var outcome = gravest.map(violation -> Outcome.of(violation.invariant().kind()))
                 .orElse(Outcome.PASSED);
         var rto = longest.map(outage -> OutageSample.millis(outage.total())).orElse(0L);
@@ -64,7 +61,9 @@ final class WorstSeeds {
                             violation.invariant().sentence(),
                             violation.what());
         }
-        return longest.map(WorstSeeds::outage).orElse("lost %s without an outage".formatted(Words.bytes(lost)));
+        var loss = lost == 0 ? "" : "; lost " + Words.bytes(lost);
+        return longest.map(outage -> outage(outage) + loss)
+                .orElse("lost %s without an outage in scope".formatted(Words.bytes(lost)));
     }
 
     private static String outage(Outage outage) {

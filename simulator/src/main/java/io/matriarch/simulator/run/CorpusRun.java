@@ -4,6 +4,8 @@ import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History.Precision;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.report.Outcome;
+import io.matriarch.simulator.report.SummaryText;
+import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Words;
 import java.util.List;
 
@@ -22,18 +24,25 @@ public final class CorpusRun {
 
     /** Runs them all, and says of each that fails what it broke. */
     public int run() {
+        return run(new Tally());
+    }
+
+    /** The same, summed up in {@code tally}. */
+    int run(Tally tally) {
         var outcome = Outcome.PASSED;
         var plans = laboratory.corpus().get();
         var failed = 0;
         try (var runner = laboratory.runners().get()) {
             for (var plan : plans) {
                 var settings = setup.settings().of(plan);
-                var violations = runner.run(settings, plan.plan(), plan.seed().orElse(1), Precision.MOMENTS)
-                        .violations();
+                var result = runner.run(settings, plan.plan(), plan.seed().orElse(1), Precision.MOMENTS);
+                tally.add(result);
+                var violations = result.violations();
                 failed += violations.isEmpty() ? 0 : 1;
                 outcome = outcome.and(tell(plan, violations));
             }
         }
+        SummaryText.exemptions(tally.exemptions()).forEach(console::say);
         console.say("%s: %s, %d failed"
                 .formatted(outcome == Outcome.PASSED ? "PASS" : "FAIL", Words.counted(plans.size(), "plan"), failed));
         return outcome.exitCode();

@@ -2,9 +2,11 @@ package io.matriarch.simulator.run;
 
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.report.Outcome;
+import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Words;
 import io.matriarch.simulator.trial.Seeds;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -40,14 +42,24 @@ public final class Gate {
     public int run() throws IOException {
         var began = laboratory.wall().nanos();
         var worst = 0;
+        var needed = new ExemptionBudget();
+        var complete = true;
         for (var part : PARTS) {
             var own = setup.with(Profile.named(part.profile())).inside(part.profile());
             console.say("== %s, seeds %s".formatted(part.profile(), part.seeds()));
-            worst = worse(worst, new SeedRun(laboratory, own, console).run(part.seeds()));
+            var tally = new Tally();
+            worst = worse(worst, new SeedRun(laboratory, own, console).run(part.seeds(), tally));
+            needed.add(part.profile(), tally.exemptions());
+            complete &= tally.trials() == part.seeds().count();
             console.say("");
         }
         console.say("== regressions");
-        worst = worse(worst, new CorpusRun(laboratory, setup, console).run());
+        var regressions = new Tally();
+        worst = worse(worst, new CorpusRun(laboratory, setup, console).run(regressions));
+        needed.add("regressions", regressions.exemptions());
+        if (complete && setup.config().isEmpty() && laboratory.budget().isPresent()) {
+            worst = worse(worst, compare(laboratory.budget().get(), needed).exitCode());
+        }
         var took = Duration.ofNanos(laboratory.wall().nanos() - began);
         console.say("gate: %s in %s%s"
                 .formatted(
@@ -61,6 +73,25 @@ public final class Gate {
                                 ? ", longer than the %s it should take".formatted(Words.millis(MOST.toMillis()))
                                 : ""));
         return worst;
+    }
+
+    /** An exemption that is new, or is needed more often, is a violation that no checker has reported. */
+    private Outcome compare(ExemptionBudget budget, ExemptionBudget needed) throws IOException {
+        console.say("");
+        console.say("== exemption budget");
+        var exceeded = budget.exceededBy(needed);
+        exceeded.forEach(console::say);
+        console.say(
+                exceeded.isEmpty()
+                        ? "PASS: no exemption is new or has grown"
+                        : "FAIL: %s over the budget".formatted(Words.counted(exceeded.size(), "exemption")));
+        if (setup.out().isPresent()) {
+            var file = Files.writeString(setup.out().get().resolve(ExemptionBudget.FILE), needed.text());
+            if (!needed.text().equals(budget.text())) {
+                console.say("to make these counts the budget: cp %s %s".formatted(file, ExemptionBudget.SOURCE));
+            }
+        }
+        return exceeded.isEmpty() ? Outcome.PASSED : Outcome.SAFETY_VIOLATED;
     }
 
     /** A simulator that fails itself says nothing about anything else. */

@@ -8,6 +8,7 @@ import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.trial.TrialRunner;
 import io.matriarch.simulator.trial.Trials;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  * @param processor the processor time of a thread
  * @param corpus the regressions, and plans in which known bugs would show
  * @param other starts {@code matriarch simulate --dictate} in another JVM
+ * @param budget of exemptions that the gate holds its trials to; empty when it does not compare them
  */
 public record Laboratory(
         Supplier<? extends TrialRunner> runners,
@@ -26,7 +28,19 @@ public record Laboratory(
         Ticker processor,
         Supplier<List<StoredPlan>> corpus,
         MutantHunt mutants,
-        OtherJvm other) {
+        OtherJvm other,
+        Optional<ExemptionBudget> budget) {
+
+    /** One without a budget of exemptions. */
+    public Laboratory(
+            Supplier<? extends TrialRunner> runners,
+            Ticker wall,
+            Ticker processor,
+            Supplier<List<StoredPlan>> corpus,
+            MutantHunt mutants,
+            OtherJvm other) {
+        this(runners, wall, processor, corpus, mutants, other, Optional.empty());
+    }
 
     /** Plants each known bug and looks whether it is noticed. */
     @FunctionalInterface

@@ -112,6 +112,10 @@ public final class LiveRun {
 
     private int run(TrialSettings settings, List<StoredPlan> plans, int nodes, Mode mode, Seeds seeds)
             throws IOException {
+        if (!settings.workload().isLight()) {
+            console.warn("--live supports neither write_rate nor heavy_tails: its clients write at a fixed rate");
+            return Outcome.USAGE;
+        }
         if (!Account.isRoot()) {
             console.warn(
                     "--live makes network namespaces, which takes root: sudo ./matriarch simulate " + mode.words());

@@ -3,6 +3,7 @@ package io.matriarch.simulator.run;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.StoredPlan;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.History.Precision;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
@@ -125,7 +126,8 @@ public final class OneTrial {
                 bare.seed(),
                 Optional.of(settings.bounds().rto()),
                 OptionalLong.of(settings.bounds().rpoBytes()),
-                plan);
+                plan,
+                Optional.of(settings.workload()).filter(workload -> !workload.equals(Workload.REMOTE_ONLY)));
     }
 
     private void keep(long seed, String json) throws IOException {

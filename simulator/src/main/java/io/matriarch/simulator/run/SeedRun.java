@@ -30,13 +30,17 @@ public final class SeedRun {
      * @throws IOException when the report cannot be written
      */
     public int run(Seeds seeds) throws IOException {
+        return run(seeds, new Tally());
+    }
+
+    /** The same, summed up in {@code tally}. */
+    int run(Seeds seeds, Tally tally) throws IOException {
         try (var _ = Interruption.listen()) {
-            return runToTheEnd(seeds);
+            return runToTheEnd(seeds, tally);
         }
     }
 
-    private int runToTheEnd(Seeds seeds) throws IOException {
-        var tally = new Tally();
+    private int runToTheEnd(Seeds seeds, Tally tally) throws IOException {
         var progress = new ProgressLine(console, laboratory.wall());
         var interrupted = false;
         var failure = "";

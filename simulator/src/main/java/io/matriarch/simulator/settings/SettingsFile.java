@@ -37,6 +37,13 @@ public final class SettingsFile {
             # One way between two hosts: median and 99th percentile.
             network { p50 = 0.2ms, p99 = 2ms }
 
+            # Bytes of WAL a second that each client generates, up to 33554432; 0: five small transactions a second.
+            write_rate = 0
+            # Beside two clients on the network, one on the primary's host: it goes on writing when that host is cut off.
+            local_client = false
+            # Heavy-tailed delays of up to 5 s in fsync, PostgreSQL, agents and the orchestrator.
+            heavy_tails = false
+
             # How long PostgreSQL and etcd take, as scripts/calibrate has measured it; beside this file, or absolute.
             # calibration = "calibration.json"
 

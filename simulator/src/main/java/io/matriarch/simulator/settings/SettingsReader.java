@@ -9,6 +9,7 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.trial.TrialSettings;
 import io.matriarch.text.NearMiss;
 import java.nio.file.Path;
@@ -24,7 +25,17 @@ final class SettingsReader {
     private static final long LONGEST_RTO_SECONDS = 3_600;
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(10);
     private static final List<String> KEYS = List.of(
-            "pg_rto", "pg_rpo", "nodes.least", "nodes.most", "network.p50", "network.p99", "calibration", "profile");
+            "pg_rto",
+            "pg_rpo",
+            "nodes.least",
+            "nodes.most",
+            "network.p50",
+            "network.p99",
+            "write_rate",
+            "local_client",
+            "heavy_tails",
+            "calibration",
+            "profile");
 
     private final Path file;
     private final Config given;
@@ -80,6 +91,7 @@ final class SettingsReader {
                 "profile",
                 Optional.<Profile>empty(),
                 (config, key) -> Optional.of(Profile.named(config.getString(key))));
+        var workload = workload(defaults.workload());
         if (!errors.isEmpty()) {
             return Optional.empty();
         }
@@ -89,9 +101,26 @@ final class SettingsReader {
                         Math.toIntExact(least),
                         Math.toIntExact(most),
                         defaults.length(),
-                        defaults.faultsUntil())
+                        defaults.faultsUntil(),
+                        workload)
                 .withBounds(rto, rpo);
         return Optional.of(new OwnSettings(trial, profile));
+    }
+
+    private Workload workload(Workload byDefault) {
+        return new Workload(
+                whole(
+                        "write_rate",
+                        0,
+                        Workload.MOST_BYTES_PER_SECOND,
+                        byDefault.writeBytesPerSecond(),
+                        Workload.RATE_RULE),
+                flag("local_client", byDefault.localClient()),
+                flag("heavy_tails", byDefault.heavyTails()));
+    }
+
+    private boolean flag(String key, boolean byDefault) {
+        return setting(key, byDefault, "true or false", (config, path) -> Optional.of(config.getBoolean(path)));
     }
 
     private Duration seconds(String key, Duration byDefault) {

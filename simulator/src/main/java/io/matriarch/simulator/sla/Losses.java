@@ -8,6 +8,7 @@ import io.matriarch.simulator.history.Happening.WalDiscarded;
 import io.matriarch.simulator.history.Happening.WriteAcknowledged;
 import io.matriarch.simulator.history.Lineage;
 import io.matriarch.simulator.history.Lineage.Branch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,6 +46,24 @@ public final class Losses {
             ends[count] = end;
             sentNanos[count] = sent;
             atNanos[count++] = at;
+        }
+
+        private boolean hasOneEndingAt(Lsn end) {
+            return Arrays.stream(ends, 0, count).anyMatch(one -> one == end.value());
+        }
+
+        /** The most by which acknowledged WAL advanced in any period of that length. */
+        private long mostWithin(long periodNanos) {
+            var most = 0L;
+            var before = ends[0];
+            var first = 0;
+            for (var i = 0; i < count; i++) {
+                for (; atNanos[first] <= atNanos[i] - periodNanos; first++) {
+                    before = Math.max(before, ends[first]);
+                }
+                most = Math.max(most, ends[i] - before);
+            }
+            return most;
         }
     }
 
@@ -134,6 +153,18 @@ public final class Losses {
             }
         }
         return gone;
+    }
+
+    /** The most WAL, in bytes, that was acknowledged within any {@code period} on the timeline whose end is {@code gone}. */
+    public long mostAcknowledgedWithin(Duration period, Gone gone) {
+        var most = 0L;
+        for (var branch : lineage.branches()) {
+            var writes = acknowledged.get(branch);
+            if (writes != null && branch.beganBy().equals(gone.from()) && writes.hasOneEndingAt(gone.lastEnd())) {
+                most = Math.max(most, writes.mostWithin(period.toNanos()));
+            }
+        }
+        return most;
     }
 
     private void countOn(Branch branch, Acknowledged writes, Branch last, List<Gone> gone) {

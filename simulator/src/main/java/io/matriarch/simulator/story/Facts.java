@@ -102,7 +102,7 @@ final class Facts {
                                 : "%,d acknowledged writes are".formatted(loss.writes()),
                         loss.bytes(),
                         loss.cause(),
-                        loss.excluded().map("; not counted: %s"::formatted).orElse(""));
+                        loss.excluded().map("; exemption: %s"::formatted).orElse(""));
     }
 
     private static String seconds(Duration duration) {

@@ -68,7 +68,7 @@ final class Farewell {
     }
 
     private void hear(Happening happening) {
-        if (happening instanceof WriteAcknowledged) {
+        if (happening instanceof WriteAcknowledged write && !write.local()) {
             acknowledged++;
         } else if (happening instanceof StandbysRecorded(var record, var _)) {
             counted = record;

@@ -36,6 +36,9 @@ final class Injection {
     /** A little more than the HTTP API waits for an answer itself. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(11);
 
+    /** A shorter delay is not worth a line of a story, and is no reason for any checker to allow anything. */
+    private static final Duration SHORTEST_RECORDED_DELAY = Duration.ofMillis(250);
+
     private final World world;
     private final Holds holds = new Holds();
     private final Set<Ongoing> ongoing = new LinkedHashSet<>();
@@ -62,6 +65,15 @@ final class Injection {
             awaiting.add(planned);
         } else {
             happen(planned);
+        }
+    }
+
+    /** Lets a delay of {@link HeavyTails} begin now. A long one is in the history like a planned stall. */
+    void delay(PlannedFault delay) {
+        if (delay.lasts().compareTo(SHORTEST_RECORDED_DELAY) >= 0) {
+            happen(delay);
+        } else {
+            world.time.after(delay.lasts(), start(delay.fault(), targets(delay.fault())));
         }
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
@@ -12,6 +13,7 @@ import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.EndlessException;
+import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.postgres.OutsidePrimary;
 import java.time.Duration;
@@ -96,6 +98,9 @@ public final class Trial implements TrialRunner {
                     && !plan.whileBuilding()
                     && plan.nodes() - plan.offline() > FaultPlan.LEAST_NODES;
             checkers = Checkers.all(settings.bounds(), new WorldDisks(this::node), usual, violations::add);
+            if (settings.isOnlyBusy(plan)) {
+                checkers.allowNoFailover();
+            }
             history.listen(checkers);
             history.listen(coverage);
             for (var listener : extra) {
@@ -127,7 +132,8 @@ public final class Trial implements TrialRunner {
                     history.length(),
                     runtime.time().nowNanos(),
                     counts(),
-                    Duration.ofNanos(wholeNanos - calmNanos));
+                    Duration.ofNanos(wholeNanos - calmNanos),
+                    checkers.disruptions());
         }
 
         private void live() {
@@ -220,6 +226,10 @@ public final class Trial implements TrialRunner {
                             : Math.min(start + fault.until().toNanos(), over))
                     .max()
                     .orElse(over);
+            if (settings.workload().heavyTails()) {
+                planDelays(start, over);
+                calmNanos = over;
+            }
             wholeNanos = calmNanos;
             // Who waits for something does so before anything else happens at that moment.
             for (var fault : plan.faults().stream()
@@ -234,6 +244,13 @@ public final class Trial implements TrialRunner {
                 injection.heal();
                 history.note(new Happening.Healed());
             });
+        }
+
+        private void planDelays(long startNanos, long overNanos) {
+            var room = Duration.ofNanos(Math.min(overNanos - startNanos, PlannedFault.LATEST.toNanos()));
+            for (var delay : HeavyTails.draw(new Chance(seed).of("heavy tails"), room, plan.faults())) {
+                world.time.at(startNanos + delay.at().toNanos(), () -> injection.delay(delay));
+            }
         }
 
         private void comeRight() {
@@ -254,9 +271,13 @@ public final class Trial implements TrialRunner {
             checkers.end(new WorldTruth(world, view(), seed % REREAD_EVERY == 0));
         }
 
-        /** Only where nothing else is wrong: for what is, that has been enough. */
+        /** Only where nothing else is wrong: for what is, that has been enough. Its steps assume small transactions. */
         private void sayFarewell() {
-            if (seed % FAREWELL_EVERY == 0 && violations.isEmpty() && !world.isStandby() && world.isWhole()) {
+            if (seed % FAREWELL_EVERY == 0
+                    && settings.workload().writeBytesPerSecond() == 0
+                    && violations.isEmpty()
+                    && !world.isStandby()
+                    && world.isWhole()) {
                 new Farewell(runtime, world, seed / FAREWELL_EVERY % 2 == 0)
                         .complaint()
                         .ifPresent(what -> violations.add(new Violation(

@@ -2,11 +2,13 @@ package io.matriarch.simulator.trial;
 
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.invariant.Violation;
+import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,6 +19,7 @@ import java.util.TreeMap;
  * @param happenings how many things happened
  * @param coverage how often each branch was taken: faults that began, kinds of events, verdicts and reasons of the policy
  * @param cameRightIn how long after the last fault was over the cluster became whole for good; until the trial's end when it did not
+ * @param disruptions of a trial with stalls and no failure; empty for every other
  */
 public record TrialResult(
         long seed,
@@ -28,13 +31,40 @@ public record TrialResult(
         long happenings,
         long virtualNanos,
         SortedMap<String, Integer> coverage,
-        Duration cameRightIn) {
+        Duration cameRightIn,
+        Optional<Disruptions> disruptions) {
 
     /**
      * Begins the name of what {@link #coverage} counts when an invariant did not hold in a way that the design admits; its number and
      * the reason follow.
      */
     public static final String EXCUSED = "excused ";
+
+    /** One in which needless failovers were not counted. */
+    public TrialResult(
+            long seed,
+            FaultPlan plan,
+            List<Violation> violations,
+            List<Outage> outages,
+            List<Loss> losses,
+            long digest,
+            long happenings,
+            long virtualNanos,
+            SortedMap<String, Integer> coverage,
+            Duration cameRightIn) {
+        this(
+                seed,
+                plan,
+                violations,
+                outages,
+                losses,
+                digest,
+                happenings,
+                virtualNanos,
+                coverage,
+                cameRightIn,
+                Optional.empty());
+    }
 
     /** One that was whole all the time since healing. */
     public TrialResult(

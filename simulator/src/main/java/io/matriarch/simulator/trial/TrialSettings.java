@@ -7,6 +7,7 @@ import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.Bounds;
 import java.time.Duration;
 import java.util.Comparator;
@@ -19,9 +20,16 @@ import java.util.Comparator;
  * @param mostNodes instances in the largest
  * @param length of a trial in virtual time, building the cluster included
  * @param faultsUntil since the trial began: from then on all is healed
+ * @param workload what clients write, and how disks and processes are delayed
  */
 public record TrialSettings(
-        Bounds bounds, Calibration calibration, int leastNodes, int mostNodes, Duration length, Duration faultsUntil) {
+        Bounds bounds,
+        Calibration calibration,
+        int leastNodes,
+        int mostNodes,
+        Duration length,
+        Duration faultsUntil,
+        Workload workload) {
 
     /** Of the time until all is healed, what is kept for building the cluster: plans are made before anybody knows how long it takes. */
     private static final Duration BUILDING = Duration.ofSeconds(15);
@@ -43,9 +51,21 @@ public record TrialSettings(
                 length);
     }
 
+    /** With {@link Workload#REMOTE_ONLY}. */
+    public TrialSettings(
+            Bounds bounds,
+            Calibration calibration,
+            int leastNodes,
+            int mostNodes,
+            Duration length,
+            Duration faultsUntil) {
+        this(bounds, calibration, leastNodes, mostNodes, length, faultsUntil, Workload.REMOTE_ONLY);
+    }
+
     /** 120 virtual seconds, of which the first belong to building the cluster and the last to coming right again. */
     public static TrialSettings defaults(Calibration calibration) {
-        return new TrialSettings(Bounds.USUAL, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60));
+        return new TrialSettings(
+                Bounds.USUAL, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
     }
 
     /** The settings under test. */
@@ -66,14 +86,21 @@ public record TrialSettings(
                 leastNodes,
                 mostNodes,
                 longer ? needed : length,
-                longer ? needed.dividedBy(2) : faultsUntil);
+                longer ? needed.dividedBy(2) : faultsUntil,
+                workload);
+    }
+
+    /** These under another workload. */
+    public TrialSettings withWorkload(Workload other) {
+        return new TrialSettings(bounds, calibration, leastNodes, mostNodes, length, faultsUntil, other);
     }
 
     /** These with what a profile says of its clusters. */
     public TrialSettings of(Profile profile) {
+        var loaded = profile.style() == Profile.Style.STALLS ? withWorkload(workload.busy()) : this;
         return switch (profile.durability()) {
-            case AS_SET -> this;
-            case QUORUM -> withBounds(bounds.rto(), 0);
+            case AS_SET -> loaded;
+            case QUORUM -> loaded.withBounds(bounds.rto(), 0);
         };
     }
 
@@ -82,7 +109,8 @@ public record TrialSettings(
      * takes a leader of some minutes is written down like everything else.
      */
     public TrialSettings of(StoredPlan plan) {
-        var own = withBounds(plan.rto().orElse(bounds.rto()), plan.rpoBytes().orElse(bounds.rpoBytes()));
+        var own = withBounds(plan.rto().orElse(bounds.rto()), plan.rpoBytes().orElse(bounds.rpoBytes()))
+                .withWorkload(plan.workload().orElseGet(workload::withoutLocalClient));
         var faults = plan.plan().faults();
         return faults.stream().map(PlannedFault::at).anyMatch(at -> at.compareTo(own.room()) >= 0)
                 ? own.until(faults.stream()
@@ -95,12 +123,17 @@ public record TrialSettings(
     private TrialSettings until(Duration lastFault) {
         var until = lastFault.plus(BUILDING);
         return new TrialSettings(
-                bounds, calibration, leastNodes, mostNodes, until.plus(length.minus(faultsUntil)), until);
+                bounds, calibration, leastNodes, mostNodes, until.plus(length.minus(faultsUntil)), until, workload);
     }
 
     /** Whether bounds and times are those that come with this version. */
     boolean isUsual() {
-        return bounds.rto().equals(Bounds.USUAL.rto()) && calibration.equals(SHIPPED);
+        return bounds.rto().equals(Bounds.USUAL.rto()) && calibration.equals(SHIPPED) && workload.isLight();
+    }
+
+    /** Whether a trial of {@code plan} has heavy-tailed delays and stalls, and no failure: then every failover is needless. */
+    boolean isOnlyBusy(FaultPlan plan) {
+        return workload.heavyTails() && plan.faults().stream().allMatch(PlannedFault::isStall);
     }
 
     /** How long planned faults may go on, counted from when the cluster is whole. */

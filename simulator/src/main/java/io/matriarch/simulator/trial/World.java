@@ -100,7 +100,8 @@ final class World {
                 chance,
                 network,
                 history,
-                nodes.values().stream().<Server>map(ClientDoor::new).toList());
+                nodes.values().stream().<Server>map(ClientDoor::new).toList(),
+                settings.workload());
         orchestrators.whenGone(this::disconnect);
     }
 

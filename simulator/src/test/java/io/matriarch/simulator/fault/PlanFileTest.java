@@ -126,7 +126,7 @@ class PlanFileTest {
                         "x.json: faults[9]: '7': an object with at, fault, and what the fault is made of",
                         "x.json: profile: 'swarn': there is no such profile; did you mean swarm?; the profiles are "
                                 + "single-fault, pair, cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade,"
-                                + " quorum-moments, quorum-swarm, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster, postgres, node,"
+                                + " quorum-moments, quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster, postgres, node,"
                                 + " network, etcd, orchestrator, operator, and each fault's word",
                         "x.json: seed: '1.5': a whole number",
                         "x.json: settings.pg_rto: '30': a duration such as 12.345s, 200ms or PT12.345S",

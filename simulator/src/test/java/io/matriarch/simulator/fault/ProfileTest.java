@@ -194,6 +194,24 @@ class ProfileTest {
     }
 
     @Test
+    void busyDrawsOnlyStallsWithTimeToCatchUpBetweenThem() {
+        var plans = plans("busy", 200);
+        assertThat(plans).allSatisfy(plan -> {
+            assertThat(plan.faults()).isNotEmpty().allMatch(PlannedFault::isStall);
+            for (var i = 1; i < plan.faults().size(); i++) {
+                assertThat(plan.faults().get(i).at())
+                        .isGreaterThanOrEqualTo(plan.faults().get(i - 1).until().plusSeconds(4));
+            }
+        });
+        assertThat(kinds(plans))
+                .containsExactlyInAnyOrder(
+                        FaultKind.FSYNC_STALLED,
+                        FaultKind.POSTMASTER_HUNG,
+                        FaultKind.AGENT_FROZEN,
+                        FaultKind.ORCHESTRATOR_PAUSED);
+    }
+
+    @Test
     void inQuorumModeTheSameGoesWrong() {
         assertThat(draw("quorum", 7)).isEqualTo(draw("single-fault", 7));
         assertThat(draw("quorum-cascade", 7)).isEqualTo(draw("cascade", 7));

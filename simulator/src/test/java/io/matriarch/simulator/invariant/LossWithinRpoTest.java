@@ -25,13 +25,13 @@ class LossWithinRpoTest {
 
     private static final Invariant RULE = Invariant.LOSS_WITHIN_RPO;
 
-    /** A has acknowledged up to 3,000,000, has said so when {@code told}, and B takes over at 100. */
-    private static Story withALoss(boolean told, Evidence... evidence) {
+    /** A has acknowledged up to 3,000,000, has said so, and B takes over at 100. */
+    private static Story withALoss(Evidence... evidence) {
         var story = Story.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .acknowledges(A, 1, 3_000_000)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
-                .hearsPrimary(A, 1, told ? 3_000_000 : 100)
+                .hearsPrimary(A, 1, 3_000_000)
                 .hearsStandby(B, 100)
                 .ceases(A)
                 .at(15)
@@ -49,24 +49,61 @@ class LossWithinRpoTest {
 
     @Test
     void noticesThatMoreIsLostThanMayBe() {
-        withALoss(true).violates(RULE, "1 acknowledged writes", "2999900 bytes");
+        withALoss().violates(RULE, "1 acknowledged writes", "2999900 bytes");
     }
 
     @Test
-    void countsWhatNobodyCouldKnowAndDoesNotHoldItAgainstTheChoice() {
-        var story = withALoss(false).keeps(RULE);
+    void showsAsLossWhatWasWrittenBetweenTwoChecks() {
+        var story = withUnreportedWrites(13).keeps(RULE);
         assertThat(story.checkers().losses()).singleElement().satisfies(loss -> {
-            assertThat(loss.bytes()).isEqualTo(2_999_900);
+            assertThat(loss.bytes()).isEqualTo(1_300_000);
             assertThat(loss.cause()).isEqualTo("host-crashed");
-            assertThat(loss.excluded())
-                    .hasValueSatisfying(why -> assertThat(why).contains("reported"));
+            assertThat(loss.excluded()).contains("written between two checks");
         });
     }
 
     @Test
+    void needsNoExemptionWithinPgRpo() {
+        assertThat(withUnreportedWrites(10).keeps(RULE).checkers().losses())
+                .singleElement()
+                .satisfies(loss -> {
+                    assertThat(loss.bytes()).isEqualTo(1_000_000);
+                    assertThat(loss.excluded()).isEmpty();
+                });
+    }
+
+    @Test
+    void noticesUnreportedLossBeyondTheBusiestHalfSecond() {
+        assertThat(withUnreportedWrites(14).checkers().losses())
+                .singleElement()
+                .satisfies(loss -> assertThat(loss.excluded()).contains(Exemption.UNREPORTED_LOSS.reason()));
+    }
+
+    /** A acknowledges so many writes of 100,000 bytes, one every 0.2 s, and reports none of them; B takes over without them. */
+    private static Story withUnreportedWrites(int writes) {
+        var story = Story.ofAWholeCluster().acknowledges(A, 1, 100).hearsPrimary(A, 1, 100);
+        for (var write = 1; write <= writes; write++) {
+            story.at(10 + 0.2 * write).acknowledges(A, 1, 100 + 100_000L * write);
+        }
+        return story.begins(new Fault.HostCrashed(Target.LEADER), A)
+                .hearsStandby(B, 100)
+                .ceases(A)
+                .at(15)
+                .suspects(A)
+                .losesKey(A)
+                .decides(2, A, B)
+                .pledges(B, 2)
+                .takesKey(B, 2)
+                .becomesWritable(B, 2, 1, 100)
+                .completes(2, B, 2)
+                .acknowledges(B, 2, 200)
+                .at(30)
+                .endsWellUnder(B);
+    }
+
+    @Test
     void countsWhatAnOperatorForced() {
-        var story = withALoss(
-                        true, new Evidence.OrderedByOperator(true, Story.begin().now()))
+        var story = withALoss(new Evidence.OrderedByOperator(true, Story.begin().now()))
                 .keeps(RULE);
         assertThat(story.checkers().losses())
                 .singleElement()

@@ -4,6 +4,7 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
+import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.time.Chance;
@@ -132,6 +133,22 @@ public final class MadeUpTrials {
                 1_000,
                 result.virtualNanos(),
                 coverage);
+    }
+
+    /** The trial of a seed that had stalls and no failure. */
+    public static TrialResult busy(long seed, Disruptions disruptions) {
+        return new TrialResult(
+                seed,
+                result(seed).plan(),
+                List.of(),
+                List.of(),
+                List.of(),
+                seed,
+                1_000,
+                SETTINGS.length().toNanos(),
+                new TreeMap<>(),
+                Duration.ZERO,
+                Optional.of(disruptions));
     }
 
     /** The trial of a seed in which that did not hold. */

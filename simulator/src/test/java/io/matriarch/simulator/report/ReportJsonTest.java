@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.sla.Disruptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +55,8 @@ class ReportJsonTest {
         var tally = MadeUpTrials.tally(300);
         tally.add(MadeUpTrials.violating(301, Invariant.LOSS_WITHIN_RPO, "2 MiB were lost"));
         tally.add(MadeUpTrials.excusing(302, "13 agent gone", 7));
+        tally.add(MadeUpTrials.excusing(303, "13 machine stalled past its lease", 1));
+        tally.add(MadeUpTrials.busy(304, new Disruptions(0, 0, 2)));
         var trials = Conclusion.ofDeterminism(
                 MadeUpTrials.facts("single-fault", 301),
                 MadeUpTrials.SETTINGS,
@@ -78,7 +81,9 @@ class ReportJsonTest {
                 trials.coverage(),
                 List.of(mutant),
                 trials.determinism(),
-                Optional.of(new Report.Live(comparison().rows(), List.of("power-lost: it cannot be done"))));
+                Optional.of(new Report.Live(comparison().rows(), List.of("power-lost: it cannot be done"))),
+                trials.exemptions(),
+                trials.needlessFailovers());
     }
 
     /** Paths with types. Lists count as their first element, maps as one field whatever its name. */

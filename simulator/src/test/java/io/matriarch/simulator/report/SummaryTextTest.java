@@ -54,13 +54,19 @@ class SummaryTextTest {
     }
 
     @Test
-    void saysWhatTheDesignAdmits() {
-        tally.add(MadeUpTrials.excusing(300, "1 agent gone", 7));
-        assertThat(lines())
-                .anyMatch(line -> line.contains("admitted") && line.contains("1 agent gone (1)"))
-                .last()
-                .asString()
-                .contains("no invariant was violated outside the windows that the design admits; 1 trial had one");
+    void listsKnownBugsApartFromLimitsOfTheDesign() {
+        var only = new Tally();
+        only.add(MadeUpTrials.excusing(1, "1 machine stalled past its lease", 7));
+        only.add(MadeUpTrials.excusing(1, "16 standby in quorum mode that connected by itself", 1));
+        only.add(MadeUpTrials.excusing(1, "13 a reason that is not classified", 1));
+        assertThat(SummaryText.exemptions(only.exemptions()))
+                .map(String::strip)
+                .containsExactly(
+                        "exemptions, known bugs:",
+                        "invariant 13, a reason that is not classified: 1 trial",
+                        "invariant 16, standby in quorum mode that connected by itself: 1 trial",
+                        "exemptions, limits of the design:",
+                        "invariant 1, machine stalled past its lease: 1 trial");
     }
 
     @Test

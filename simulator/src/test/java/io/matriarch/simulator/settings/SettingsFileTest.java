@@ -6,6 +6,7 @@ import io.matriarch.config.ConfigError;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.settings.SettingsReading.Invalid;
 import io.matriarch.simulator.settings.SettingsReading.Loaded;
 import io.matriarch.simulator.trial.TrialSettings;
@@ -69,6 +70,14 @@ class SettingsFileTest {
     }
 
     @Test
+    void takesAWorkload() {
+        assertThat(loaded("write_rate = 500000, local_client = true, heavy_tails = true, pg_rto = 60")
+                        .trial()
+                        .workload())
+                .isEqualTo(new Workload(500_000, true, true));
+    }
+
+    @Test
     void saysWhatFollowsFromThem() {
         assertThat(String.join("\n", loaded("pg_rto = 9, pg_rpo = 0").described()))
                 .isEqualTo("""
@@ -104,7 +113,7 @@ class SettingsFileTest {
                         "own.conf:5: network: 'fast': an object of settings",
                         "own.conf:6: calibration: 'bad.json': no calibration",
                         "own.conf:7: profile: 'swarn': there is no such profile; did you mean swarm?; the profiles"
-                                + " are single-fault, pair, cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments, quorum-swarm, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster, postgres, node, network, etcd,"
+                                + " are single-fault, pair, cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments, quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster, postgres, node, network, etcd,"
                                 + " orchestrator, operator, and each fault's word");
     }
 

@@ -26,8 +26,11 @@ public final class ReportPage {
         tiles(page, report);
         figures(page, report);
         SeedSection.violations(page, report.violations());
-        if (report.rto().total().count() > 0) {
+        report.needlessFailovers().ifPresent(needless -> NeedlessFailoverSection.write(page, needless));
+        if (report.rpo().allPerOutage().count() > 0) {
             plots(page, report);
+        }
+        if (report.rto().total().count() > 0) {
             TimeSection.write(page, report.rto());
         }
         FaultSection.write(page, report.faults());
@@ -36,7 +39,7 @@ public final class ReportPage {
         mutants(page, report);
         if (report.run().trials() > 0) {
             SeedSection.exclusions(page, report.exclusions());
-            SeedSection.excuses(page, report.excuses());
+            ExemptionSection.write(page, report.exemptions());
         }
         CoverageSection.write(page, report.coverage());
         SettingsSection.write(page, report);
@@ -87,7 +90,7 @@ public final class ReportPage {
             return;
         }
         var rto = report.rto().total();
-        var rpo = report.rpo().perOutage();
+        var rpo = report.rpo().allPerOutage();
         page.open("dl", "class", "tiles");
         if (rto.count() > 0) {
             tile(page, "RTO p50", Words.millis(rto.p50()), "half of the outages are shorter");
@@ -97,6 +100,8 @@ public final class ReportPage {
                     "RTO worst",
                     Words.millis(rto.max()),
                     "allowed " + Words.millis(report.settings().pgRtoMs()));
+        }
+        if (rpo.count() > 0) {
             tile(
                     page,
                     "RPO worst",
@@ -153,7 +158,7 @@ public final class ReportPage {
     private static String tone(Status status) {
         return switch (status) {
             case MET -> "good";
-            case MISSED -> "bad";
+            case MISSED, EXEMPT -> "bad";
             case SLOW, NOT_MEASURED -> "aside";
         };
     }
@@ -163,6 +168,7 @@ public final class ReportPage {
             case MET -> "✓ met";
             case MISSED -> "✗ missed";
             case SLOW -> "slow";
+            case EXEMPT -> "exceeded under an exemption";
             case NOT_MEASURED -> "not measured";
         };
     }
@@ -170,11 +176,13 @@ public final class ReportPage {
     private static void plots(Markup page, Report report) {
         page.open("section").leaf("h2", "How long, and how much");
         page.open("div", "class", "plots");
-        figure(page, "RTO: how long clients could not write", report.rto().total(), true, report);
+        if (report.rto().total().count() > 0) {
+            figure(page, "RTO: how long clients could not write", report.rto().total(), true, report);
+        }
         figure(
                 page,
-                "RPO: what clients lost of what had been acknowledged",
-                report.rpo().perOutage(),
+                "RPO: what clients lost of what had been acknowledged, exemptions included",
+                report.rpo().allPerOutage(),
                 false,
                 report);
         page.close().close();

@@ -74,7 +74,7 @@ final class SeedSection {
                 "p",
                 "The bound on outages is a promise for one fault at a time, with a quorum of etcd and a standby that may "
                         + "lead. Outside of that only safety is promised, and that the cluster comes right by itself: both "
-                        + "are checked in every trial. Outages and losses outside are listed here and in no other figure.");
+                        + "are checked in every trial. Outages outside are listed here only; losses are in the RPO figures too.");
         if (exclusions.isEmpty()) {
             page.leaf("p", "Nothing was left out.").close();
             return;
@@ -88,34 +88,6 @@ final class SeedSection {
                     exclusion.outages() == 0 ? "–" : Words.millis(exclusion.longestMs()),
                     Words.count(exclusion.losses()),
                     exclusion.losses() == 0 ? "–" : Words.bytes(exclusion.mostBytes()));
-            page.close();
-        }
-        Tables.close(page);
-        page.close();
-    }
-
-    static void excuses(Markup page, List<Report.Excuse> excuses) {
-        page.open("section").leaf("h2", "What the design admits");
-        page.leaf(
-                "p",
-                "Without synchronous standbys, a server whose machine stood still, whose clock is slow, or whose agent is frozen "
-                        + "or gone can outlive its lease for a while, and acknowledge writes that are then lost. Such windows are "
-                        + "real. They are no violations, and are counted here. So is what could not be judged.");
-        if (excuses.isEmpty()) {
-            page.leaf("p", "There was none.").close();
-            return;
-        }
-        Tables.open(page, "Admitted, by invariant", "invariant and reason", "times", "trials");
-        for (var excuse : excuses) {
-            page.open("tr")
-                    .leaf(
-                            "th",
-                            "%d: %s".formatted(excuse.invariant(), excuse.reason()),
-                            "scope",
-                            "row",
-                            "class",
-                            "wide");
-            Tables.numbers(page, Words.count(excuse.times()), Words.count(excuse.trials()));
             page.close();
         }
         Tables.close(page);

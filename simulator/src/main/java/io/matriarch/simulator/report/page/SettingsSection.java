@@ -27,14 +27,22 @@ final class SettingsSection {
         fact(
                 page,
                 "wall clock",
-                "%s, %s, %s trials/s, %s per core"
+                "%s, %s"
                         .formatted(
-                                Words.millis(Math.round(run.wallSeconds() * 1_000)),
-                                Words.counted(run.jobs(), "job"),
-                                Words.rate(run.trialsPerSecond()),
-                                Words.rate(run.trialsPerSecondPerCore())));
+                                Words.millis(Math.round(run.wallSeconds() * 1_000)), Words.counted(run.jobs(), "job")));
         fact(page, "pg_rto", Words.millis(settings.pgRtoMs()));
         fact(page, "pg_rpo", "%s, %s mode".formatted(Words.bytes(settings.pgRpoBytes()), settings.mode()));
+        fact(
+                page,
+                "clients",
+                settings.localClient() ? "2 on the network, 1 on the primary's host" : "2 on the network");
+        fact(
+                page,
+                "write rate of each",
+                settings.writeBytesPerSecond() == 0
+                        ? "5 small transactions a second"
+                        : Words.bytes(settings.writeBytesPerSecond()) + "/s");
+        fact(page, "heavy-tailed delays", settings.heavyTails() ? "up to 5 s" : "none");
         fact(page, "instances", settings.leastNodes() + " to " + settings.mostNodes());
         fact(
                 page,

@@ -20,14 +20,13 @@ final class Writer {
         /** Never. */
         FAITHFUL,
         /** Every few writes, to begin anew at any member. */
-        RESTLESS
+        RESTLESS,
+        /** Never; and it runs on the host of the server it writes to, so no partition separates the two. */
+        LOCAL
     }
 
-    /** Between two writes that get through. */
-    static final long EVERY_MILLIS = 200;
-
     private static final long MILLI = 1_000_000;
-    private static final long EVERY_NANOS = EVERY_MILLIS * MILLI;
+
     private static final long RETRY_NANOS = 10 * MILLI;
 
     /** Of whoever has had no success for {@link #PERSISTENT_NANOS}: thousands of refusals tell no more than some hundred do. */
@@ -44,17 +43,13 @@ final class Writer {
     private static final long MOST_AVOID_NANOS = 3_000 * MILLI;
 
     private static final int RESTLESS_AFTER = 5;
-    private static final double LEAST_BYTES = 100;
-    private static final double BYTES_RATIO = 80;
-
-    /** From small to large, each {@code SIZES.length}th part of the way the larger by the same factor. */
-    private static final int[] SIZES = sizes(256);
 
     private final Clients clients;
     private final VirtualTime time;
     private final Network network;
     private final RandomGenerator random;
     private final Temper temper;
+    private final WritePace pace;
     private final long[] avoidUntilNanos;
     private final int[] silences;
     private int target;
@@ -67,7 +62,8 @@ final class Writer {
 
     private long sentNanos;
 
-    Writer(Clients clients, RandomGenerator random, Temper temper) {
+    Writer(Clients clients, RandomGenerator random, Temper temper, WritePace pace) {
+        this.pace = pace;
         this.clients = clients;
         this.time = clients.time();
         this.network = clients.network();
@@ -77,18 +73,15 @@ final class Writer {
         this.silences = new int[avoidUntilNanos.length];
     }
 
-    private static int[] sizes(int number) {
-        var sizes = new int[number];
-        for (var i = 0; i < number; i++) {
-            sizes[i] = (int) Math.round(LEAST_BYTES * StrictMath.pow(BYTES_RATIO, (i + 0.5) / number));
-        }
-        return sizes;
+    /** Where it is while it writes to {@code server}. */
+    private Place place(Server server) {
+        return temper == Temper.LOCAL ? server.place() : Place.CLIENTS;
     }
 
     void begin() {
         target = random.nextInt(avoidUntilNanos.length);
         lastSuccessNanos = time.nowNanos();
-        sendIn(random.nextLong(EVERY_NANOS));
+        sendIn(random.nextLong(pace.everyNanos()));
         time.at(sentNanos + TIMEOUT_NANOS, this::watch);
     }
 
@@ -97,21 +90,22 @@ final class Writer {
         sentNanos = time.nowNanos() + delayNanos;
         var mine = write;
         var sent = sentNanos;
-        var bytes = SIZES[random.nextInt(SIZES.length)];
+        var bytes = pace.drawBytes(random);
         var server = clients.servers().get(target);
         // A new connection takes two ways there and back before anything can be sent on it.
         var ways = connected ? 1 : 3;
-        var way = network.way(Place.CLIENTS, server.place());
+        var way = network.way(place(server), server.place());
         var arrives = sent + way.drawNanos() * ways;
         var inbox = new Inbox(this, server, mine, sent);
-        if (!Foreseen.send(inbox, bytes, arrives, way, network.way(server.place(), Place.CLIENTS))) {
+        if (!Foreseen.send(inbox, bytes, arrives, way, network.way(server.place(), place(server)))) {
             time.at(arrives, () -> arrive(inbox, bytes));
         }
     }
 
     /** A write reaches its server. */
     void arrive(Inbox inbox, int bytes) {
-        if (clients.isRunning() && network.passes(Place.CLIENTS, inbox.server().place())) {
+        if (clients.isRunning()
+                && network.passes(place(inbox.server()), inbox.server().place())) {
             inbox.server().write(inbox.write(), bytes, inbox.sentNanos(), inbox);
         }
     }
@@ -148,7 +142,7 @@ final class Writer {
         private void carry(Runnable arrival) {
             // One write a connection at a time: there is no order to keep, least of all with a connection that was
             // given up.
-            writer.network.send(server.place(), Place.CLIENTS, () -> {
+            writer.network.send(server.place(), writer.place(server), () -> {
                 if (isWaitedFor()) {
                     arrival.run();
                 }
@@ -166,8 +160,11 @@ final class Writer {
         connected = true;
         silences[target] = 0;
         lastSuccessNanos = time.nowNanos();
-        clients.reached(instance);
-        clients.note(new Happening.WriteAcknowledged(inbox.write(), instance, timeline, end, inbox.sentNanos()));
+        var local = temper == Temper.LOCAL;
+        if (!local) {
+            clients.reached(instance);
+        }
+        clients.note(new Happening.WriteAcknowledged(inbox.write(), instance, timeline, end, inbox.sentNanos(), local));
         if (temper == Temper.RESTLESS && ++sinceRestless == RESTLESS_AFTER) {
             sinceRestless = 0;
             connected = false;
@@ -175,7 +172,8 @@ final class Writer {
             moveOn();
         }
         // By the clock and not by the answer: a slow server gets no fewer writes, as long as it keeps up.
-        var due = sentNanos + EVERY_NANOS - EVERY_NANOS / 5 + random.nextLong(2 * EVERY_NANOS / 5);
+        var every = pace.everyNanos();
+        var due = sentNanos + every - every / 5 + random.nextLong(2 * every / 5);
         sendIn(Math.max(0, due - time.nowNanos()));
     }
 
@@ -190,7 +188,7 @@ final class Writer {
     }
 
     private void goElsewhere() {
-        if (connected) {
+        if (connected && temper != Temper.LOCAL) {
             clients.lost(clients.servers().get(target).instance());
         }
         connected = false;

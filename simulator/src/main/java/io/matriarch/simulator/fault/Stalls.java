@@ -1,0 +1,44 @@
+package io.matriarch.simulator.fault;
+
+import io.matriarch.simulator.time.Chance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Draws the plans of the busy profiles: stalls of a disk, a standby, an agent or the orchestrator, one after the other. */
+final class Stalls {
+
+    static final List<FaultKind> KINDS = List.of(
+            FaultKind.FSYNC_STALLED, FaultKind.POSTMASTER_HUNG, FaultKind.AGENT_FROZEN, FaultKind.ORCHESTRATOR_PAUSED);
+
+    private static final Duration SHORTEST = Duration.ofMillis(500);
+
+    /** Replication catches up between two stalls: otherwise they would add up to one that is longer than the bound. */
+    private static final Duration LEAST_GAP = Duration.ofSeconds(4);
+
+    private static final Duration MOST_GAP = Duration.ofSeconds(12);
+
+    private Stalls() {}
+
+    /** As many as fit into {@code room}. */
+    static List<PlannedFault> draw(List<FaultKind> kinds, Chance chance, Duration room) {
+        var stalls = new ArrayList<PlannedFault>();
+        var free = Duration.ZERO;
+        while (true) {
+            var draw = new Draw(chance.of("plan stall " + stalls.size()), false, room);
+            var at = free.plus(draw.moment(LEAST_GAP, MOST_GAP));
+            var lasts = draw.moment(SHORTEST, PlannedFault.LONGEST_STALL.plusMillis(1));
+            free = at.plus(lasts);
+            if (free.compareTo(room) > 0) {
+                return stalls;
+            }
+            stalls.add(new PlannedFault(at, lasts, fault(kinds.get(draw.index(kinds.size())), draw)));
+        }
+    }
+
+    private static Fault fault(FaultKind kind, Draw draw) {
+        return kind == FaultKind.POSTMASTER_HUNG
+                ? new Fault.PostmasterHung(draw.coin() ? Target.CANDIDATE : Target.STANDBY)
+                : kind.draw(draw);
+    }
+}

@@ -1,0 +1,55 @@
+package io.matriarch.simulator.invariant;
+
+import java.util.Arrays;
+
+/** Every reason for which a checker lets an invariant or a loss pass, and whether that is a bug to fix or a limit of the design. */
+public enum Exemption {
+    QUORUM_PROMOTED_BY_HAND_WITHOUT_AGENT(Kind.KNOWN_BUG, "somebody had promoted it by hand when it had no agent"),
+    QUORUM_PROMOTED_BY_HAND_KEY_OVERWRITTEN(
+            Kind.KNOWN_BUG, "somebody had promoted it by hand, and had kept the leader key from it"),
+    QUORUM_PROMOTED_BY_HAND_BEFORE_KEY(
+            Kind.KNOWN_BUG, "somebody had promoted it by hand as it was about to take the leader key"),
+    UNREPORTED_LOSS(Kind.KNOWN_BUG, "the old leader had acknowledged more than it had reported"),
+    /** Two primaries can share a timeline number, and a standby then mixes their WAL. */
+    TIMELINE_NUMBER_SHARED(Kind.KNOWN_BUG, "standby in quorum mode that connected by itself"),
+
+    WRITTEN_BETWEEN_TWO_CHECKS(Kind.DESIGN_LIMIT, "written between two checks"),
+    FORCED_FAILOVER(Kind.DESIGN_LIMIT, "an operator forced the failover"),
+    CANDIDATE_LOST_POWER(Kind.DESIGN_LIMIT, "the new leader had lost WAL with its power"),
+    ASYNC_DECLARED(Kind.DESIGN_LIMIT, "durability mode async had been declared"),
+    STANDBYS_DETACHED(Kind.DESIGN_LIMIT, "its standbys were taken away, and it had not heard of that"),
+    LEADER_KEY_DELETED(Kind.DESIGN_LIMIT, "somebody had deleted the leader key, and its lease went on"),
+    PROMOTED_BY_HAND(Kind.DESIGN_LIMIT, "somebody had promoted it by hand"),
+    MACHINE_PAUSED(Kind.DESIGN_LIMIT, "machine stalled past its lease"),
+    CLOCK_TOO_SLOW(Kind.DESIGN_LIMIT, "clock slower than the margin covers"),
+    AGENT_AND_WATCHDOG_GONE(Kind.DESIGN_LIMIT, "agent and deadman gone at once"),
+    ORCHESTRATOR_CLOCK_SET(Kind.DESIGN_LIMIT, "the orchestrator's clock was set");
+
+    /** Whether a change of the product could remove it. */
+    public enum Kind {
+        KNOWN_BUG,
+        DESIGN_LIMIT
+    }
+
+    private final Kind kind;
+    private final String reason;
+
+    Exemption(Kind kind, String reason) {
+        this.kind = kind;
+        this.reason = reason;
+    }
+
+    /** As checkers, reports and the gate's budget name it. */
+    public String reason() {
+        return reason;
+    }
+
+    /** A reason that is not listed here counts as a bug. */
+    public static Kind kindOf(String reason) {
+        return Arrays.stream(values())
+                .filter(exemption -> exemption.reason.equals(reason))
+                .map(exemption -> exemption.kind)
+                .findFirst()
+                .orElse(Kind.KNOWN_BUG);
+    }
+}

@@ -1,0 +1,45 @@
+package io.matriarch.simulator.report.page;
+
+import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.report.Words;
+import java.util.List;
+
+/** The exemptions that trials needed: known bugs, then limits of the design. */
+final class ExemptionSection {
+
+    private ExemptionSection() {}
+
+    static void write(Markup page, Report.Exemptions exemptions) {
+        write(
+                page,
+                "Known bugs",
+                "An invariant did not hold because of a bug that is known and not fixed. These trials pass.",
+                exemptions.knownBugs());
+        write(
+                page,
+                "Limits of the design",
+                "An invariant did not hold, or could not be checked, in a case that the design does not cover. These trials pass.",
+                exemptions.designLimits());
+    }
+
+    private static void write(Markup page, String title, String meaning, List<Report.ExemptionRow> rows) {
+        page.open("section").leaf("h2", title).leaf("p", meaning);
+        if (rows.isEmpty()) {
+            page.leaf("p", "No trial needed such an exemption.").close();
+            return;
+        }
+        Tables.open(page, title + ", by invariant", "invariant and reason", "times", "trials", "greatest loss");
+        for (var row : rows) {
+            page.open("tr")
+                    .leaf("th", "%d: %s".formatted(row.invariant(), row.reason()), "scope", "row", "class", "wide");
+            Tables.numbers(
+                    page,
+                    Words.count(row.times()),
+                    Words.count(row.trials()),
+                    row.mostLostBytes() == 0 ? "–" : Words.bytes(row.mostLostBytes()));
+            page.close();
+        }
+        Tables.close(page);
+        page.close();
+    }
+}
