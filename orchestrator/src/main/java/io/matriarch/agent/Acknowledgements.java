@@ -40,17 +40,6 @@ final class Acknowledgements {
         return !turn.acknowledging.known() || isTold(turn, StandbyRecord.settled(goal.epoch(), StandbySet.NONE));
     }
 
-    /**
-     * Tells a standby by whom it will have to count while etcd is still being asked for the key: one thing less to do between the key and
-     * the first write. As a standby it counts nobody, and it is not promoted before etcd has the same on record.
-     */
-    static void prepare(Turn turn, Lead goal) {
-        if (turn.acknowledging.recordedFor(goal.epoch()).isEmpty()) {
-            var expected = goal.quorum().map(Quorum::standbys).orElse(StandbySet.NONE);
-            isTold(turn, StandbyRecord.settled(goal.epoch(), expected));
-        }
-    }
-
     /** The next step of a primary. One that shall wait for nobody any more goes the same way. */
     static void pursue(Turn turn, Lead goal) {
         var stored = turn.acknowledging.recordedFor(goal.epoch());
@@ -70,6 +59,8 @@ final class Acknowledgements {
                         record.towards(wanted, turn.config.instance()),
                         stored.get().revision());
             }
+        } else if (record.isSettled() && record.current().isEmpty() && RpoGuard.hold(turn)) {
+            return;
         } else if (isTold(turn, record) && !record.isSettled()) {
             arrive(turn, record, stored.get().revision());
         }
@@ -85,7 +76,8 @@ final class Acknowledgements {
 
     /** It may have led before, in an epoch in which it waited for standbys that stream under other names by now. */
     private static void waitForNobody(Turn turn, Epoch epoch) {
-        if (turn.holding.isFor(epoch, turn.now)) {
+        var isCertain = turn.holding.isFor(epoch, turn.now) || turn.acknowledging.known();
+        if (isCertain && !RpoGuard.hold(turn)) {
             isTold(turn, StandbyRecord.settled(epoch, StandbySet.NONE));
         }
     }

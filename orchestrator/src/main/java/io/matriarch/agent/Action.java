@@ -7,9 +7,11 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -52,6 +54,9 @@ public sealed interface Action {
     /** Make data of another time from a backup, beside the server. */
     record Restore(long id, ServerSettings settings, OperationId operation, Restoration restoration)
             implements Action {}
+
+    /** Try a TCP handshake with the primary. */
+    record Probe(long id, NodeAddress address, int port, Duration patience) implements Action {}
 
     /** A call to etcd. */
     record Call(long id, LeaseCall call) implements Action {}

@@ -36,10 +36,14 @@ public final class AgentDecider {
     /** Goes through all there is, also when nothing can come of it. */
     static Step wholeStep(AgentState state, Input input, long nowNanos) {
         var turn = new Turn(state, nowNanos);
+        Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
         absorb(turn, input);
+        Singing.noteProgress(turn);
         Resignation.watch(turn);
         LeaseKeeping.fence(turn);
         LeaseKeeping.keep(turn);
+        RpoGuard.check(turn);
+        PrimaryProbe.pursue(turn);
         Singing.sing(turn);
         Failsafe.pursue(turn);
         Reporting.save(turn);
@@ -65,6 +69,7 @@ public final class AgentDecider {
             case Input.PostmasterExited() -> ServerNews.exited(turn);
             case Input.Observed observed -> ServerNews.observed(turn, observed);
             case Input.Sung sung -> Singing.sung(turn, sung);
+            case Input.Probed probed -> PrimaryProbe.ended(turn, probed);
             case Input.Ended ended -> ServerNews.ended(turn, ended);
             case Input.Progressed(var id, var progress) -> {
                 if (turn.duty.busy().filter(busy -> busy.id() == id).isPresent()) {

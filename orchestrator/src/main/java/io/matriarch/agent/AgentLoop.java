@@ -10,11 +10,13 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.TcpProbe;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
@@ -146,6 +148,13 @@ final class AgentLoop {
                     var sent = ticker.nanos();
                     inputs.add(new Input.Sung(id, sent, sing(count)));
                 });
+            case Action.Probe(var id, var address, var port, var patience) ->
+                beside(
+                        "probe",
+                        () -> inputs.add(new Input.Probed(
+                                id,
+                                TcpProbe.of(address, List.of(port, port, port), patience)
+                                        .map(result -> new HostProbe(address, result)))));
             case Action.LookAtArchive(var id, var settings, var leads) ->
                 beside("archive", () -> inputs.add(new Input.ArchiveSeen(id, look(settings, leads))));
             case Action.Backup(var id, var settings, var type) ->
@@ -291,7 +300,10 @@ final class AgentLoop {
         var sent = ticker.nanos();
         try {
             var answer = outlets.lease().call(call, timings);
-            if (!(call instanceof LeaseCall.Renew) || isBad(answer)) {
+            if (call instanceof LeaseCall.RecordLag) {
+                // Under a bulk load this changes several times a second.
+                LOG.debug("{}", AgentStory.of(call, answer));
+            } else if (!(call instanceof LeaseCall.Renew) || isBad(answer)) {
                 LOG.info("{}", AgentStory.of(call, answer));
             }
             inputs.add(new Input.Answered(id, sent, answer));

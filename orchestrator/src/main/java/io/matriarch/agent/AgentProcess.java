@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
+import io.matriarch.failover.Timings;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -48,6 +49,8 @@ final class AgentProcess {
     private final InstantSource clock;
     /** When this instance last led and accepted writes, unless another has taken its place; known to the loop alone. */
     private Optional<Long> led = Optional.empty();
+
+    private final LastAnswer lastAnswer = new LastAnswer();
 
     /**
      * @param admission by what etcd lets {@code lease} in
@@ -168,7 +171,8 @@ final class AgentProcess {
     private Optional<Snapshot> seen(AgentState state, Publisher publisher) {
         return state.lastReport()
                 .map(report -> new Snapshot(
-                        report,
+                        lastAnswer.bridge(
+                                report, Timings.of(state.config().settings()).stall(), ticker.nanos()),
                         state.config(),
                         state.authorityUntilNanos(),
                         state.isWithoutLeaseAt(ticker.nanos()),

@@ -24,6 +24,8 @@ import java.util.Optional;
  * @param holding the hold on the leader key
  * @param acknowledging in quorum mode, whose acknowledgements count
  * @param canary whether commits get through
+ * @param lag in async mode, how far a primary is ahead of its standbys
+ * @param probe in quorum mode, whether the host of a silent primary answers
  * @param accord what members have agreed on while etcd cannot be asked
  * @param server what is known of PostgreSQL
  * @param duty what is being done to it
@@ -47,6 +49,8 @@ public record AgentState(
         Holding holding,
         Acknowledging acknowledging,
         Canary canary,
+        ReplicationLag lag,
+        PrimaryProbe probe,
         Accord accord,
         ServerView server,
         Duty duty,
@@ -86,6 +90,8 @@ public record AgentState(
                 Holding.found(onDisk.lease(), vigil, nowNanos),
                 Acknowledging.UNKNOWN,
                 Canary.silent(nowNanos),
+                ReplicationLag.unknown(nowNanos),
+                PrimaryProbe.none(nowNanos),
                 Accord.found(onDisk, nowNanos),
                 ServerView.unseen(nowNanos),
                 Duty.none(nowNanos),
@@ -112,6 +118,8 @@ public record AgentState(
                 holding,
                 acknowledging,
                 canary,
+                lag,
+                probe,
                 accord,
                 server,
                 duty,

@@ -6,6 +6,7 @@ import io.matriarch.lease.LeaderLease.Recording;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.id.Epoch;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -26,6 +27,9 @@ final class AgentStory {
             case ServerWork.Promote _ -> "promoting PostgreSQL";
             case ServerWork.Follow(var leader) -> "PostgreSQL is to stream from " + leader.instance();
             case ServerWork.Detach _ -> "PostgreSQL is to stream from nobody";
+            case ServerWork.Count(var epoch, var standbys, var _)
+            when epoch.equals(Epoch.NONE) && !standbys.isEmpty() ->
+                "replication lag nears pg_rpo and etcd does not answer: commits wait for " + standbys;
             case ServerWork.Count(var epoch, var standbys, var first) ->
                 "writes of epoch %s are to be acknowledged by %s".formatted(epoch, standbys);
             case ServerWork.Stop _ -> "stopping PostgreSQL";
@@ -66,6 +70,8 @@ final class AgentStory {
                     case LeaseCall.Acquire(var epoch, var claim) -> "the leader key, for epoch %s: ".formatted(epoch);
                     case LeaseCall.RecordStandbys(var lease, var next, var seen) ->
                         "whose acknowledgements count in epoch %s: ".formatted(next.epoch());
+                    case LeaseCall.RecordLag(var lease, var ahead) ->
+                        ahead ? "replication lag may exceed pg_rpo: " : "replication lag is within pg_rpo: ";
                     case LeaseCall.Resume(var lease) -> "the lease of epoch %s, found here: ".formatted(lease.epoch());
                     case LeaseCall.Renew(var lease) -> "the lease of epoch %s: ".formatted(lease.epoch());
                     case LeaseCall.Affirm(var lease) -> "that epoch %s goes on: ".formatted(lease.epoch());
@@ -90,6 +96,7 @@ final class AgentStory {
             case LeaseAnswer.Recorded(Recording.Recorded recorded) -> "recorded";
             case LeaseAnswer.Recorded(Recording.NotRecorded other) -> "not recorded, something else is";
             case LeaseAnswer.Recorded(Recording.Unknown(var why)) -> unknown(why);
+            case LeaseAnswer.LagRecorded(var confirmed) -> confirmed ? "recorded in etcd" : "not confirmed by etcd";
             case LeaseAnswer.Released(Release.Released released) -> "done";
             case LeaseAnswer.Released(Release.Unknown(var why)) -> unknown(why);
         };

@@ -1,7 +1,9 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.Action.Count;
+import io.matriarch.failover.WalProgress;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
 /**
@@ -10,8 +12,10 @@ import java.util.Optional;
  * @param plain those that wait for the local disk alone
  * @param counted those that wait for standbys, too
  * @param vouch the authority that others have given: standbys by the last counted one, or all members by their consent ({@link Failsafe})
+ * @param flushed the end of the server's WAL when it last answered
+ * @param acknowledgedIn the last epoch in which one was acknowledged as a client's commit would be
  */
-record Canary(Line plain, Line counted, Optional<Vouch> vouch) {
+record Canary(Line plain, Line counted, Optional<Vouch> vouch, Optional<Lsn> flushed, Epoch acknowledgedIn) {
 
     /** A transaction under way. */
     record Flight(long id, Optional<Count> count) {}
@@ -35,6 +39,16 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch) {
             return new Line(Optional.empty(), notBefore, answered ? Optional.empty() : silentSince);
         }
 
+        /** The silence counts from {@code moment}, if it began earlier. */
+        Line silentFrom(long moment) {
+            return new Line(flight, notBefore, silentSince.map(since -> moment - since > 0 ? moment : since));
+        }
+
+        /** So much of the silence does not count. */
+        Line shortenedBy(long nanos) {
+            return new Line(flight, notBefore, silentSince.map(since -> since + nanos));
+        }
+
         boolean has(long id) {
             return flight.filter(f -> f.id() == id).isPresent();
         }
@@ -46,31 +60,50 @@ record Canary(Line plain, Line counted, Optional<Vouch> vouch) {
 
     static Canary silent(long now) {
         var nothing = new Line(Optional.empty(), now, Optional.empty());
-        return new Canary(nothing, nothing, Optional.empty());
+        return new Canary(nothing, nothing, Optional.empty(), Optional.empty(), Epoch.NONE);
     }
 
     /** Of a server that has ended: nothing comes back any more, and what standbys said still holds. */
     Canary ended(long now) {
         var nothing = silent(now);
-        return new Canary(nothing.plain, nothing.counted, vouch);
+        return new Canary(nothing.plain, nothing.counted, vouch, Optional.empty(), acknowledgedIn);
+    }
+
+    /** While the server makes progress, a commit that is late does not hang. */
+    Canary flushedTo(Lsn end, long now) {
+        return new Canary(
+                WalProgress.isMade(flushed, end) ? plain.silentFrom(now) : plain,
+                counted,
+                vouch,
+                Optional.of(end),
+                acknowledgedIn);
+    }
+
+    Canary acknowledged(Epoch epoch) {
+        return new Canary(plain, counted, vouch, flushed, epoch);
     }
 
     Canary withPlain(Line line) {
-        return new Canary(line, counted, vouch);
+        return new Canary(line, counted, vouch, flushed, acknowledgedIn);
     }
 
     Canary withCounted(Line line) {
-        return new Canary(plain, line, vouch);
+        return new Canary(plain, line, vouch, flushed, acknowledgedIn);
     }
 
     /** One that was sent later may have come back earlier. */
     Canary vouching(Epoch epoch, long until) {
         var longer = vouch.filter(v -> v.epoch().equals(epoch) && v.untilNanos() - until > 0);
-        return new Canary(plain, counted, longer.isPresent() ? longer : Optional.of(new Vouch(epoch, until)));
+        return new Canary(
+                plain,
+                counted,
+                longer.isPresent() ? longer : Optional.of(new Vouch(epoch, until)),
+                flushed,
+                acknowledgedIn);
     }
 
     Canary vouchedForNoMore() {
-        return new Canary(plain, counted, Optional.empty());
+        return new Canary(plain, counted, Optional.empty(), flushed, acknowledgedIn);
     }
 
     /** Until when others vouch for a leader of {@code epoch}. */

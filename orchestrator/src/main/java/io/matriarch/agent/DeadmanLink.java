@@ -25,9 +25,10 @@ final class DeadmanLink implements Guardian {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadmanLink.class);
 
-    /** One that says nothing for so long is frozen, or might as well be. */
+    /** The least time for an answer; see {@link #answerPatienceNanos}. */
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(1);
 
+    private static final Duration LONGEST_PATIENCE = Duration.ofSeconds(6);
     private static final Duration START_PATIENCE = Duration.ofSeconds(5);
     private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
     private static final Duration BETWEEN_STARTS = Duration.ofMillis(500);
@@ -50,6 +51,10 @@ final class DeadmanLink implements Guardian {
     private long sent;
     private long unansweredSinceNanos;
     private long acknowledged;
+
+    /** The deadline that the deadman has acknowledged last. */
+    private Optional<Long> guardedUntil = Optional.empty();
+
     private boolean closed;
 
     DeadmanLink(DeadmanProcess process, Waiting waiting) {
@@ -123,11 +128,17 @@ final class DeadmanLink implements Guardian {
                 if (closed) {
                     return Optional.empty();
                 }
-                if (line.isPresent() && sent < told.number()) {
+                // Orders to one that is stopped would fill its socket, and block this thread.
+                if (line.isPresent() && sent < told.number() && !isUnansweredFor(ANSWER_PATIENCE.toNanos())) {
                     return Optional.of(told);
                 }
                 if (line.isPresent() && !isSilent()) {
-                    wait(acknowledged < sent ? BETWEEN_CALLS.toMillis() : 0);
+                    var answerDue = acknowledged < sent;
+                    var before = waiting.ticker().nanos();
+                    wait(answerDue ? BETWEEN_CALLS.toMillis() : 0);
+                    if (answerDue) {
+                        discardPauseSince(before);
+                    }
                     continue;
                 }
                 hangUp();
@@ -136,10 +147,30 @@ final class DeadmanLink implements Guardian {
         }
     }
 
+    /** If the agent itself was paused, the answer may be waiting to be read. */
+    private void discardPauseSince(long beforeNanos) {
+        var now = waiting.ticker().nanos();
+        if (now - beforeNanos > ANSWER_PATIENCE.toNanos() / 2) {
+            unansweredSinceNanos = now;
+        }
+    }
+
+    /** A deadman that is only slow is left alone for three quarters of the time that its deadline leaves; the rest is for its replacement. */
+    private long answerPatienceNanos() {
+        long spare = guardedUntil
+                .map(until -> (until - unansweredSinceNanos) / 4 * 3)
+                .orElse(0L);
+        return Math.max(
+                Math.min(spare, LONGEST_PATIENCE.toNanos()),
+                patience.of(ANSWER_PATIENCE).toNanos());
+    }
+
     private boolean isSilent() {
-        return acknowledged < sent
-                && waiting.ticker().nanos() - unansweredSinceNanos
-                        > patience.of(ANSWER_PATIENCE).toNanos();
+        return isUnansweredFor(answerPatienceNanos());
+    }
+
+    private boolean isUnansweredFor(long nanos) {
+        return acknowledged < sent && waiting.ticker().nanos() - unansweredSinceNanos > nanos;
     }
 
     private void send(Order order) {
@@ -252,6 +283,8 @@ final class DeadmanLink implements Guardian {
         if (line.filter(there::equals).isPresent()) {
             acknowledged = Math.max(acknowledged, order.number());
             unansweredSinceNanos = waiting.ticker().nanos();
+            guardedUntil =
+                    order.vigil() instanceof Vigil.Guard(var deadline) ? Optional.of(deadline) : Optional.empty();
             if (order.vigil() instanceof Vigil.Guard(var until) && isGuarding()) {
                 listener.accept(until);
             }

@@ -101,7 +101,7 @@ record Holding(
                 untilNanos,
                 graceNanos,
                 Optional.of(new CallUnderWay(id, what, now)),
-                what instanceof LeaseCall.RecordStandbys ? calledNanos : now,
+                what instanceof LeaseCall.RecordStandbys || what instanceof LeaseCall.RecordLag ? calledNanos : now,
                 acquireNotBefore,
                 releaseNotBefore,
                 recordNotBefore,

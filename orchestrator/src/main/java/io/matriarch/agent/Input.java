@@ -3,9 +3,11 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import java.util.List;
+import java.util.Optional;
 
 /** Everything that an agent can learn, one at a time. An {@code id} is that of the {@link Action} it answers. */
 public sealed interface Input {
@@ -32,6 +34,9 @@ public sealed interface Input {
      * @param outcome done only when all whom it had to wait for have it
      */
     record Sung(long id, long sentNanos, Outcome outcome) implements Input {}
+
+    /** A TCP handshake has ended; without a result if it failed on this host. */
+    record Probed(long id, Optional<HostProbe> result) implements Input {}
 
     /** A work has ended, or a kill. */
     record Ended(long id, WorkResult result) implements Input {}

@@ -105,9 +105,10 @@ final class Leading {
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
-        } else if (!LeaseKeeping.isHeldFor(turn, goal)) {
-            Acknowledgements.prepare(turn, goal);
-        } else if (Acknowledgements.areReady(turn, goal) && turn.mayTry() && turn.isGuarded()) {
+        } else if (LeaseKeeping.isHeldFor(turn, goal)
+                && Acknowledgements.areReady(turn, goal)
+                && turn.mayTry()
+                && turn.isGuarded()) {
             turn.serve(new ServerWork.Promote(turn.timings().promotion()));
         }
     }

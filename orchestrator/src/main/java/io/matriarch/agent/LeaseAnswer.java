@@ -17,6 +17,9 @@ public sealed interface LeaseAnswer {
     /** Of {@link LeaseCall.RecordStandbys}. */
     record Recorded(Recording recording) implements LeaseAnswer {}
 
+    /** Of {@link LeaseCall.RecordLag}; unless {@code confirmed}, either value may be on record. */
+    record LagRecorded(boolean confirmed) implements LeaseAnswer {}
+
     /** Of {@link LeaseCall.Release}. */
     record Released(Release release) implements LeaseAnswer {}
 }

@@ -19,6 +19,9 @@ public sealed interface LeaseCall {
     /** Record other standbys, if what is recorded is still what was seen at that revision. */
     record RecordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision) implements LeaseCall {}
 
+    /** Record whether the standbys may lag by more than {@code pg_rpo}. */
+    record RecordLag(LeaseHandle lease, boolean ahead) implements LeaseCall {}
+
     /** Is it still ours, after this agent's predecessor held it? */
     record Resume(LeaseHandle lease) implements LeaseCall {}
 

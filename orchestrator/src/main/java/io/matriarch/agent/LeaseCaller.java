@@ -24,6 +24,8 @@ public final class LeaseCaller {
                 new LeaseAnswer.Acquired(lease.acquire(epoch, claim, timings.ttl(), patience));
             case LeaseCall.RecordStandbys(var handle, var next, var seen) ->
                 new LeaseAnswer.Recorded(lease.recordStandbys(handle, next, seen, patience));
+            case LeaseCall.RecordLag(var handle, var ahead) ->
+                new LeaseAnswer.LagRecorded(lease.recordLag(handle, ahead, patience));
             case LeaseCall.Resume(var handle) -> new LeaseAnswer.Renewed(lease.resume(handle, patience));
             case LeaseCall.Renew(var handle) -> new LeaseAnswer.Renewed(lease.renew(handle, patience));
             case LeaseCall.Affirm(var handle) -> new LeaseAnswer.Renewed(lease.affirm(handle, patience));

@@ -64,7 +64,7 @@ final class LeaseKeeping {
             return false;
         }
         var saving = turn.watch.saving();
-        return Singing.commitsHang(turn)
+        return Singing.commitsAreLate(turn)
                 || (saving.isPresent()
                         ? turn.isDue(saving.get().sinceNanos()
                                 + turn.timings().silence().toNanos())
@@ -210,6 +210,15 @@ final class LeaseKeeping {
         }
     }
 
+    /** Records whether the standbys may lag by more than {@code pg_rpo}; false while the key is not held or another call is under way. */
+    static boolean recordLag(Turn turn, boolean ahead) {
+        var possible = turn.holding.call().isEmpty() && turn.holding.isFor(turn.pledge.accepted(), turn.now);
+        if (possible) {
+            call(turn, new LeaseCall.RecordLag(turn.holding.handle().orElseThrow(), ahead));
+        }
+        return possible;
+    }
+
     private static void call(Turn turn, LeaseCall what) {
         var id = turn.nextId();
         turn.holding = turn.holding.calling(id, what, turn.now);
@@ -231,6 +240,8 @@ final class LeaseKeeping {
             case LeaseAnswer.Acquired(var acquisition) -> acquired(turn, acquisition, answered.sentNanos());
             case LeaseAnswer.Renewed(var renewal) -> renewed(turn, renewal, answered.sentNanos());
             case LeaseAnswer.Recorded(var recording) -> recorded(turn, recording);
+            case LeaseAnswer.LagRecorded(var confirmed) ->
+                RpoGuard.answered(turn, call.get().call(), confirmed);
             case LeaseAnswer.Released(var release) -> released(turn, release);
         }
     }

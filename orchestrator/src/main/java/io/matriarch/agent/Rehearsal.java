@@ -147,6 +147,7 @@ final class Rehearsal {
                 PatroniKeys.cluster(report, state.config(), NullNode.getInstance());
             }
             case Action.LookAtArchive _,
+                    Action.Probe _,
                     Action.Backup _,
                     Action.Restore _,
                     Action.KeepConfig _,
@@ -228,6 +229,8 @@ final class Rehearsal {
             }
             case LeaseCall.RecordStandbys(var handle, var next, var revision) ->
                 new LeaseAnswer.Recorded(result(lease.recordStandbys(handle, next, revision)));
+            case LeaseCall.RecordLag(var handle, var ahead) ->
+                new LeaseAnswer.LagRecorded(result(lease.recordLag(handle, ahead)));
             case LeaseCall.Resume _, LeaseCall.Renew _, LeaseCall.Affirm _ ->
                 new LeaseAnswer.Renewed(
                         new Renewal.Renewed(state.config().lease().ttl(), recorded));

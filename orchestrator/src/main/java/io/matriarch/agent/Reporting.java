@@ -133,7 +133,7 @@ final class Reporting {
         if (!streamsOnly(turn)) {
             return LOOK;
         }
-        return isAwaitingLeader(turn) ? LOOK_AT_HANDOVER : LOOK_AT_STANDBY;
+        return isAwaitingLeader(turn) ? LOOK_AT_HANDOVER : PrimaryProbe.lookWithin(turn, LOOK_AT_STANDBY);
     }
 
     private static boolean isAwaitingLeader(Turn turn) {
@@ -217,7 +217,9 @@ final class Reporting {
                 ailment(turn),
                 turn.troubles,
                 Failsafe.told(turn),
-                turn.archive.seen());
+                turn.archive.seen(),
+                turn.probe.last(),
+                Singing.awaitsFirstWrite(turn));
     }
 
     private static Optional<Activity> ofRepository(Turn turn) {
@@ -238,7 +240,8 @@ final class Reporting {
                 .or(() -> shortage.filter(Shortages::stopsWrites))
                 .or(() -> turn.isWithoutLease() ? Optional.of(Ailment.WITHOUT_ETCD) : Optional.empty())
                 .or(() -> couldNotLead(turn) ? Optional.of(Ailment.OUT_OF_REACH_OF_ETCD) : Optional.empty())
-                .or(() -> shortage);
+                .or(() -> shortage)
+                .or(() -> RpoGuard.ailment(turn));
     }
 
     /** Whether it has not been heard by etcd for as long as a leader would have had to be. That of a standby cluster goes on without the key. */

@@ -25,14 +25,20 @@ final class Resignation {
     }
 
     /**
-     * A server that answers while its commits hang waits for its disk. It may not end either, and then a whole lease has to run out: so it has half
-     * the time. That holds also once it was killed, and answers no more.
+     * A server that answers while its commits hang waits for its disk. It may not end either, and then a whole lease has to run out: so it
+     * has only a little longer than the orchestrator gives it. That holds also once it was killed, and answers no more.
      */
     private static long moment(Turn turn) {
-        var half = turn.timings().restart().toNanos();
-        long moment = turn.server.resignsAt().orElse(turn.now + 2 * half);
-        var waitsForItsDisk = turn.server.seen().isWritable() && Singing.commitsHang(turn);
-        return waitsForItsDisk && !turn.hasCome(moment) && turn.isDue(moment - half) ? turn.now : moment;
+        long moment = turn.server
+                .resignsAt()
+                .orElse(turn.now + 2 * turn.timings().restart().toNanos());
+        var waitsForItsDisk = turn.server.seen().isWritable() && isHung(turn);
+        return waitsForItsDisk && !turn.hasCome(moment) ? turn.now : moment;
+    }
+
+    private static boolean isHung(Turn turn) {
+        return Singing.commitsHangFor(
+                turn, turn.timings().stall().plus(turn.timings().silence()));
     }
 
     private static boolean mayBeInTheWay(Turn turn) {
@@ -65,7 +71,7 @@ final class Resignation {
      * may serve others all the same; one that hangs leaves its agent's own commits without an answer.
      */
     private static boolean standsStill(Turn turn) {
-        return turn.errands.isEmpty() && (turn.server.isUp() ? Singing.commitsHang(turn) : turn.duty.isIdle());
+        return turn.errands.isEmpty() && (turn.server.isUp() ? isHung(turn) : turn.duty.isIdle());
     }
 
     private static boolean isReplaceable(Turn turn) {

@@ -8,6 +8,7 @@ import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -26,7 +27,34 @@ final class Singing {
     /** A counted one that takes this long waits for standbys, or for the disk: a plain one finds out. */
     private static final Duration DOUBT = Duration.ofMillis(500);
 
+    /** An agent that is woken this much later than it asked was itself paused. */
+    private static final Duration PAUSED = Duration.ofMillis(500);
+
     private Singing() {}
+
+    /** What did not come back while the agent itself was paused says nothing about the server. */
+    static void discardPause(Turn turn, long lateNanos) {
+        if (lateNanos > PAUSED.toNanos()) {
+            var canary = turn.canary;
+            turn.canary = canary.withPlain(canary.plain().shortenedBy(lateNanos))
+                    .withCounted(canary.counted().shortenedBy(lateNanos));
+        }
+    }
+
+    static void noteProgress(Turn turn) {
+        var position = turn.server.seen().position();
+        if (position.isPresent() && !position.equals(turn.canary.flushed())) {
+            turn.canary = turn.canary.flushedTo(position.get(), turn.now);
+        }
+    }
+
+    /** The epoch of a primary in which no commit has been acknowledged yet. */
+    static Optional<Epoch> awaitsFirstWrite(Turn turn) {
+        return goal(turn)
+                .filter(goal -> goal.upstream().isEmpty() && turn.server.isUp() && turn.server.mayWrite())
+                .map(Lead::epoch)
+                .filter(turn.canary.acknowledgedIn()::isBefore);
+    }
 
     static void sing(Turn turn) {
         if (!turn.server.isUp()) {
@@ -88,6 +116,9 @@ final class Singing {
         var canary = turn.canary;
         if (canary.plain().has(sung.id())) {
             turn.canary = canary.withPlain(canary.plain().landed(answered));
+            if (sung.outcome() instanceof Outcome.Done && waitsForNoStandby(turn)) {
+                turn.canary = turn.canary.acknowledged(turn.pledge.accepted());
+            }
         } else if (canary.counted().has(sung.id())) {
             var count = canary.counted().flight().flatMap(Flight::count);
             var done = sung.outcome() instanceof Outcome.Done;
@@ -104,7 +135,13 @@ final class Singing {
     private static void vouched(Turn turn, Count count, long sentNanos) {
         var until =
                 LeaseKeeping.authorityOf(turn, sentNanos, turn.config.lease().ttl());
-        turn.canary = turn.canary.vouching(count.epoch(), until);
+        turn.canary = turn.canary.vouching(count.epoch(), until).acknowledged(count.epoch());
+    }
+
+    private static boolean waitsForNoStandby(Turn turn) {
+        return goal(turn)
+                .filter(goal -> goal.quorum().isEmpty() || turn.acknowledging.counts(goal.epoch(), StandbySet.NONE))
+                .isPresent();
     }
 
     /** What the canaries say of a server that answers. */
@@ -115,14 +152,23 @@ final class Singing {
         if (commitsHang(turn)) {
             return Optional.of(Ailment.COMMITS_HANG);
         }
-        return isSilentFor(turn, turn.canary.counted(), turn.timings().silence())
+        return isSilentFor(turn, turn.canary.counted(), turn.timings().silence()) && !commitsAreLate(turn)
                 ? Optional.of(Ailment.COMMITS_WAIT)
                 : Optional.empty();
     }
 
-    /** A commit that takes as long as a silence that is suspicious is not slow, it hangs. */
+    /** Whether no commit has returned and no WAL has been flushed for longer than load explains. */
     static boolean commitsHang(Turn turn) {
-        return isSilentFor(turn, turn.canary.plain(), turn.timings().silence());
+        return commitsHangFor(turn, turn.timings().tolerance());
+    }
+
+    /** The same for a moment: enough not to wait for a server that another is about to replace. */
+    static boolean commitsAreLate(Turn turn) {
+        return commitsHangFor(turn, turn.timings().silence());
+    }
+
+    static boolean commitsHangFor(Turn turn, Duration time) {
+        return isSilentFor(turn, turn.canary.plain(), time);
     }
 
     private static boolean isSilentFor(Turn turn, Line line, Duration time) {

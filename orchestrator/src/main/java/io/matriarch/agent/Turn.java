@@ -44,6 +44,8 @@ final class Turn {
     Holding holding;
     Acknowledging acknowledging;
     Canary canary;
+    ReplicationLag lag;
+    PrimaryProbe probe;
     Accord accord;
     ServerView server;
     Duty duty;
@@ -79,6 +81,8 @@ final class Turn {
         holding = state.holding();
         acknowledging = state.acknowledging();
         canary = state.canary();
+        lag = state.lag();
+        probe = state.probe();
         accord = state.accord();
         server = state.server();
         duty = state.duty();
@@ -114,6 +118,8 @@ final class Turn {
                 holding,
                 acknowledging,
                 canary,
+                lag,
+                probe,
                 accord,
                 server,
                 duty,
@@ -434,7 +440,7 @@ final class Turn {
 
     /** Whether it answers no question, or commits nothing. */
     boolean serverHangs() {
-        return server.seen().state() == ServerState.UNKNOWN || Singing.commitsHang(this);
+        return server.seen().state() == ServerState.UNKNOWN || Singing.commitsAreLate(this);
     }
 
     Timings timings() {

@@ -24,6 +24,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -90,6 +91,7 @@ sealed interface OperationEnd {
             case InstanceRemoved e -> Optional.empty();
             case InstanceTaskStarted e -> Optional.empty();
             case LeaderRecovered e -> Optional.empty();
+            case LeaderPromoted e -> Optional.empty();
             case LeaderRestartOrdered e -> Optional.empty();
             case LeaderSuspected e -> Optional.empty();
             case SwitchoverPrepared e -> Optional.empty();

@@ -16,7 +16,6 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
@@ -25,6 +24,7 @@ import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
+import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import java.time.Duration;
@@ -114,7 +114,8 @@ final class ChangeProgress {
                             Optional.of(pledged.standbysOf(best.get())),
                             Optional.of(change.recordedAt()),
                             now)
-                    .having(pledged.sharedBy(best.get())));
+                    .having(pledged.sharedBy(best.get()))
+                    .losing(PossibleLoss.NONE));
         }
         if (pledged.isEnded(change.standbys()) && pledged.areAllThatAnswer()) {
             return giveUp(change, "%s is back, and none of the others may lead".formatted(change.from()));
@@ -214,16 +215,7 @@ final class ChangeProgress {
     private Reaction onFailover(LeadershipChange.Failover change) {
         var leads = timelineUnder(change, change.to());
         if (leads.isPresent()) {
-            return Reaction.of(new FailoverCompleted(
-                    change.operation(),
-                    change.epoch(),
-                    change.to(),
-                    leads.get(),
-                    List.of(
-                            phase(Phase.DETECT, change.failedAt(), change.suspectedAt()),
-                            phase(Phase.FENCE, change.suspectedAt(), change.startedAt()),
-                            phase(Phase.PROMOTE, change.startedAt(), now)),
-                    now));
+            return Reaction.of(FirstWrite.promoted(state, seen, change, leads.get(), now));
         }
         var back = replaced(change).filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader, change));
         return revocationOverrun(change)
@@ -493,7 +485,7 @@ final class ChangeProgress {
                 : "its agent is unreachable";
     }
 
-    private static PhaseDuration phase(Phase phase, Instant from, Instant to) {
+    static PhaseDuration phase(Phase phase, Instant from, Instant to) {
         var duration = Duration.between(from, to);
         return new PhaseDuration(phase, duration.isNegative() ? Duration.ZERO : duration);
     }

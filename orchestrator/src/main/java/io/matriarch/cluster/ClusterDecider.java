@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
+import io.matriarch.failover.LossBound;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -69,7 +70,11 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
-        return new ClusterDecider(state, seen, now, ids).decide(command);
+        return switch (new ClusterDecider(state, seen, now, ids).decide(command)) {
+            case Decision.Accepted(var operation, var events) ->
+                new Decision.Accepted(operation, FirstWrite.superseding(state, events, now));
+            case Decision.Refused refused -> refused;
+        };
     }
 
     private Decision decide(ClusterCommand command) {
@@ -448,6 +453,10 @@ public final class ClusterDecider {
         if (unfenced.isPresent()) {
             return refused(new Refusal.Unfenced(leader.instance(), unfenced.get()));
         }
+        var unbounded = LossBound.objection(state, leader, seen).filter(_ -> !command.force());
+        if (unbounded.isPresent()) {
+            return refused(new Refusal.NoCandidate(List.of(unbounded.get())));
+        }
         var ranking =
                 rank(leader, command.force() ? Long.MAX_VALUE : state.settings().rpoBytes(), false);
         var chosen = choose(ranking, command.candidate());
@@ -460,19 +469,22 @@ public final class ClusterDecider {
         evidence.add(new Evidence.OrderedByOperator(command.force(), now));
         return new Decision.Accepted(
                 Optional.of(operation),
-                List.of(new FailoverStarted(
-                        operation,
-                        seen.nextAfter(state.epoch()),
-                        Optional.of(leader.instance()),
-                        chosen.get(),
-                        command.force() ? "an operator forced a failover" : "an operator ordered a failover",
-                        state.suspicion().map(s -> s.lastWellAt()).orElse(now),
-                        state.suspicion().map(s -> s.since()).orElse(now),
-                        evidence,
-                        ranking.choosing(chosen.get()),
-                        state.isQuorum() ? Optional.of(state.standbysUnder(chosen.get())) : Optional.empty(),
-                        Optional.empty(),
-                        now)));
+                List.of(LossBound.stated(
+                        state,
+                        seen,
+                        new FailoverStarted(
+                                operation,
+                                seen.nextAfter(state.epoch()),
+                                Optional.of(leader.instance()),
+                                chosen.get(),
+                                command.force() ? "an operator forced a failover" : "an operator ordered a failover",
+                                state.suspicion().map(s -> s.lastWellAt()).orElse(now),
+                                state.suspicion().map(s -> s.since()).orElse(now),
+                                evidence,
+                                ranking.choosing(chosen.get()),
+                                state.isQuorum() ? Optional.of(state.standbysUnder(chosen.get())) : Optional.empty(),
+                                Optional.empty(),
+                                now))));
     }
 
     /** Whether, in quorum mode, what is wanted may lose something: whoever else can take over loses nothing, also by force. */

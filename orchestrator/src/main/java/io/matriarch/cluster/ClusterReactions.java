@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
+import io.matriarch.failover.LossBound;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
@@ -158,6 +159,9 @@ public final class ClusterReactions {
         var suspected = news.map(state::evolve).orElse(state);
         var assessed = onAssessment(suspected, leader, FailoverPolicy.assess(suspected, seen, now));
         events.addAll(assessed.events());
+        if (events.isEmpty() && state.suspicion().isEmpty()) {
+            FirstWrite.completion(leader, seen, now).ifPresent(events::add);
+        }
         if (events.isEmpty()) {
             Promotion.event(state, seen, now, ids).ifPresent(events::add);
         }
@@ -175,7 +179,7 @@ public final class ClusterReactions {
         if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
             events.addAll(Relief.events(state, leader, seen, now, ids));
         }
-        return new Reaction(events, assessed.needs());
+        return new Reaction(FirstWrite.superseding(state, events, now), assessed.needs());
     }
 
     private Optional<ClusterEvent> suspicionOrRecovery(Leadership leader, LeaderCondition condition) {
@@ -260,7 +264,8 @@ public final class ClusterReactions {
                         new TreeSet<>(List.of(Assessment.Need.FRESH_REPORTS)));
             case Assessment.RestartLeader restart -> new Reaction(restart(leader, restart), new TreeSet<>());
             case Assessment.Revoke revoke -> Reaction.of(revocation(suspected, leader, revoke));
-            case Assessment.Promote promote -> Reaction.of(failover(suspected, leader, promote));
+            case Assessment.Promote promote ->
+                Reaction.of(LossBound.stated(state, seen, failover(suspected, leader, promote)));
         };
     }
 

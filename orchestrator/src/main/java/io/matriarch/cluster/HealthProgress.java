@@ -1,10 +1,13 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.InstanceHealthChanged;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +16,9 @@ import java.util.Optional;
 /** What instances suffer from that run, and when they do no more. Who cannot be heard is as it was last heard. */
 final class HealthProgress {
 
+    /** Every bulk load makes standbys lag for some seconds. */
+    private static final Duration LASTING_LAG = Duration.ofSeconds(30);
+
     private HealthProgress() {}
 
     static List<InstanceHealthChanged> events(ClusterState state, Observations seen, Instant now) {
@@ -20,11 +26,39 @@ final class HealthProgress {
         for (var instance : state.instances().values()) {
             seen.node(instance.id())
                     .word()
+                    .filter(report -> hasLasted(seen.node(instance.id()), wait(state, report), now))
                     .map(HealthProgress::ailment)
                     .filter(ailment -> !ailment.equals(instance.ailment()))
                     .ifPresent(ailment -> events.add(new InstanceHealthChanged(instance.id(), ailment, now)));
         }
         return events;
+    }
+
+    /** What load causes for moments is recorded only when it stays, and so is every recovery: else a flapping condition floods the journal. */
+    private static Duration wait(ClusterState state, AgentReport report) {
+        var tolerance = Timings.of(state.settings()).tolerance();
+        return report.ailment()
+                .map(ailment -> switch (ailment) {
+                    case COMMITS_WAIT, COMMITS_HELD -> tolerance;
+                    case LAG_ON_RECORD -> LASTING_LAG;
+                    case COMMITS_HANG,
+                            REPLAY_STANDS_STILL,
+                            WAL_DISK_FULL,
+                            DATA_DISK_FULL,
+                            CONNECTIONS_EXHAUSTED,
+                            DISK_NEARLY_FULL,
+                            FAR_BEHIND,
+                            OUT_OF_REACH_OF_ETCD,
+                            WITHOUT_ETCD -> Duration.ZERO;
+                })
+                .orElse(tolerance);
+    }
+
+    private static boolean hasLasted(NodeView node, Duration time, Instant now) {
+        return node.changes()
+                .healthAt()
+                .filter(since -> now.isBefore(since.plus(time)))
+                .isEmpty();
     }
 
     private static Optional<String> ailment(AgentReport report) {

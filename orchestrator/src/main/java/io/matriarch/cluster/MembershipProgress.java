@@ -4,6 +4,7 @@ import io.matriarch.failover.Contact;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Membership;
@@ -53,10 +54,26 @@ final class MembershipProgress {
                 || !(seen.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
             return false;
         }
-        var longAgo = now.minus(timings.silence()).minus(timings.silence());
+        // A leader whose agent is late confirms nothing, and may be the one that is gone.
+        if (!seen.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
+            return false;
+        }
+        var usual = timings.silence().multipliedBy(2);
+        var longAgo = now.minus(mayBeSlow(node) ? usual.plus(timings.tolerance()) : usual);
         return node.streamingSeenAt().filter(longAgo::isBefore).isEmpty()
                 && !longAgo.isBefore(confirming)
                 && !longAgo.isBefore(leader.get().since());
+    }
+
+    /** Its host answers, and its agent or its server does not. */
+    private static boolean mayBeSlow(NodeView node) {
+        return switch (node.contact()) {
+            case Contact.Detached gone -> gone.hostAnswers();
+            case Contact.Attached _ ->
+                node.postgres()
+                        .filter(server -> server.state() == ServerState.UNKNOWN)
+                        .isPresent();
+        };
     }
 
     private static String describe(NodeView node) {

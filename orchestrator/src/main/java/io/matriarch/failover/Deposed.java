@@ -33,7 +33,7 @@ public final class Deposed {
     private static boolean mayWriteOn(NodeView node, Leadership successor) {
         return node.contact() instanceof Contact.Detached gone
                 && gone.hostAnswers()
-                && node.fencedAt().isEmpty()
+                && !node.changes().fencedSinceReport()
                 && node.report()
                         .filter(last -> last.postgres().mayBeWritable()
                                 && last.heldEpoch().isPresent())

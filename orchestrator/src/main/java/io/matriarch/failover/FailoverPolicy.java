@@ -356,46 +356,57 @@ public final class FailoverPolicy {
     }
 
     /**
-     * The agent is there and works on it, or will kill PostgreSQL when its authority ends: then it is stopped. When that takes
-     * longer than a restart may, another leads: the agent has to stop PostgreSQL and give the key back first.
+     * The agent is there and works on it, or will kill PostgreSQL when its authority ends: then it is stopped. When that takes too long,
+     * another leads: the agent has to stop PostgreSQL and give the key back first.
      */
     private Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
-        var suspected = state.suspicion().map(s -> s.since()).orElse(now);
-        var attached = seen.node(leader.instance()).contact().since();
-        // How long it was away before it came back says nothing about how it starts.
-        var since = attached.isAfter(suspected) ? attached : suspected;
-        var patience = patience(unhealthy);
-        if (!now.isBefore(since.plus(patience))) {
-            if (WithoutEtcd.isEverybody(state, leader, seen)) {
-                return waitForEtcd(evidence(unhealthy));
-            }
-            return promoteBest(
-                    evidence(unhealthy),
-                    now.minus(timings.silence()),
-                    hasFailedToBePromoted()
-                            ? "the leader could not be promoted"
-                            : patience.isZero()
-                                    ? "the leader's lease is over, and its PostgreSQL was killed and has not ended yet"
-                                    : "the leader's agent is there and PostgreSQL did not become well in %d s"
-                                            .formatted(patience.toSeconds()));
+        var overdue = overdue(unhealthy);
+        if (overdue.isPresent()) {
+            return WithoutEtcd.isEverybody(state, leader, seen)
+                    ? waitForEtcd(evidence(unhealthy))
+                    : promoteBest(evidence(unhealthy), now.minus(timings.silence()), overdue.get());
         }
         return wait(
                 "leader-unhealthy",
-                "the leader's agent is there: %s; it stops PostgreSQL itself when its lease runs out"
-                        .formatted(unhealthy.what()),
+                unhealthy.mayBeSlowness()
+                        ? WalProgress.reasonToWait(unhealthy.what(), timings)
+                        : "the leader's agent is there: %s; it stops PostgreSQL itself when its lease runs out"
+                                .formatted(unhealthy.what()),
                 evidence(unhealthy),
                 Need.LEADER_KEY);
     }
 
-    /** A restart takes its time; a disk that stands still is waited for half as long, and a full one until a greedy query has ended. */
-    private Duration patience(LeaderCondition.Unhealthy unhealthy) {
+    /** Why the leader is waited for no longer. A restart takes its time, and a full disk is waited for until a greedy query has ended. */
+    private Optional<String> overdue(LeaderCondition.Unhealthy unhealthy) {
+        var unpromoted = Optional.of("the leader could not be promoted").filter(_ -> hasFailedToBePromoted());
         return switch (unhealthy.trouble()) {
-            case NO_ROOM -> timings.silence();
-            case COMMITS_HANG, DESERTED -> timings.restart().dividedBy(2);
-            case ENDING -> isLeaseLongOver() ? Duration.ZERO : timings.restart();
-            case SILENT -> hasFailedToBePromoted() ? Duration.ZERO : timings.hanging();
-            case ON_ITS_WAY -> hasFailedToBePromoted() ? Duration.ZERO : timings.restart();
+            case COMMITS_HANG, DESERTED -> hung();
+            case SILENT -> unpromoted.or(this::hung);
+            case NO_ROOM -> unhealthyFor(timings.silence());
+            case ENDING ->
+                isLeaseLongOver()
+                        ? Optional.of("the leader's lease is over, and its PostgreSQL was killed and has not ended yet")
+                        : unhealthyFor(timings.restart());
+            case ON_ITS_WAY -> unpromoted.or(() -> unhealthyFor(timings.restart()));
         };
+    }
+
+    private Optional<String> hung() {
+        return WalProgress.isHung(state, leader, seen, timings, now)
+                ? Optional.of("the primary has made no WAL progress for %d s"
+                        .formatted(timings.stall().toSeconds()))
+                : Optional.empty();
+    }
+
+    private Optional<String> unhealthyFor(Duration patience) {
+        var suspected = state.suspicion().map(s -> s.since()).orElse(now);
+        var attached = seen.node(leader.instance()).contact().since();
+        // How long it was away before it came back says nothing about how it starts.
+        var since = attached.isAfter(suspected) ? attached : suspected;
+        return now.isBefore(since.plus(patience))
+                ? Optional.empty()
+                : Optional.of("the leader's agent is there and PostgreSQL did not become well in %d s"
+                        .formatted(patience.toSeconds()));
     }
 
     /** It had its time for that: a standby that was tried last, as the leader of a standby cluster is that shall accept writes from now on. */
@@ -505,6 +516,10 @@ public final class FailoverPolicy {
                     "the old leader cannot write any more; the standbys are asked how much WAL they have",
                     evidence,
                     Need.FRESH_REPORTS);
+        }
+        var unbounded = LossBound.objection(state, leader, seen);
+        if (ranking.best().isPresent() && unbounded.isPresent()) {
+            return new Assessment.Refuse("lag-on-record", unbounded.get(), evidence, ranking.verdicts());
         }
         if (ranking.best().isPresent()) {
             return promote(ranking, ranking.best().get(), reason, evidence);

@@ -2,6 +2,7 @@ package io.matriarch.failover;
 
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -17,7 +18,7 @@ public sealed interface LeaderCondition {
     /** It accepts writes under its lease, or nothing speaks against that yet. */
     record Well() implements LeaderCondition {}
 
-    /** Its PostgreSQL is being restarted, or its agent has only just attached, and that has not taken too long. */
+    /** Its PostgreSQL is being restarted or answers late, or its agent has only just attached, and that has not taken too long. */
     record Working() implements LeaderCondition {}
 
     /** Its agent says that no process of PostgreSQL is left, and has said nothing else since {@code seenAt}. */
@@ -30,11 +31,11 @@ public sealed interface LeaderCondition {
      */
     record Unhealthy(String what, Trouble trouble, Instant seenAt) implements LeaderCondition {
 
-        /** Whether what standbys hear of it says more than its agent does. */
-        boolean isFeltByStandbys() {
+        /** Whether load can cause it. */
+        boolean mayBeSlowness() {
             return switch (trouble) {
-                case COMMITS_HANG, DESERTED, SILENT -> true;
-                case NO_ROOM, ENDING, ON_ITS_WAY -> false;
+                case COMMITS_HANG, SILENT -> true;
+                case DESERTED, NO_ROOM, ENDING, ON_ITS_WAY -> false;
             };
         }
     }
@@ -69,6 +70,9 @@ public sealed interface LeaderCondition {
         return switch (node.contact()) {
             case Contact.Detached gone -> whenDetached(gone, node, seen, timings, now);
             case Contact.Attached here when isStillLooking(here, node, timings, now) -> new Working();
+            case Contact.Attached _
+            when isSilentAndRefusing(state, leader, seen, timings, now) ->
+                new Unreachable(Duration.between(node.reportedAt().orElse(now), now), true);
             case Contact.Attached _ ->
                 node.report()
                         .map(report -> whenAttached(state, leader, seen, report, timings, now))
@@ -83,6 +87,19 @@ public sealed interface LeaderCondition {
                 .filter(server -> server.state() == ServerState.UNKNOWN)
                 .isPresent();
         return (silent || blind) && now.isBefore(here.since().plus(timings.silence()));
+    }
+
+    /** A silent agent is not waited for when the host has rebooted, say, and refuses the connections of a standby. */
+    private static boolean isSilentAndRefusing(
+            ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        var address = state.instance(leader.instance()).orElseThrow().spec().address();
+        var lately = now.minus(timings.silence());
+        return seen.node(leader.instance()).word().isPresent()
+                && !seen.node(leader.instance()).reportedAfter(lately)
+                && state.instances().keySet().stream()
+                        .map(seen::node)
+                        .filter(standby -> standby.reportedAfter(lately))
+                        .anyMatch(standby -> standby.probed(address).equals(Optional.of(HostProbe.Result.REFUSED)));
     }
 
     private static LeaderCondition whenDetached(
@@ -122,6 +139,12 @@ public sealed interface LeaderCondition {
             return new Well();
         }
         if (isBeingRestarted(state, leader, seen, timings, now) && !hasLostItsLease(report, seen, timings, now)) {
+            return new Working();
+        }
+        var late = server.state() == ServerState.UNKNOWN && report.heldEpoch().isPresent();
+        if (late
+                && state.suspicion().isEmpty()
+                && WalProgress.absentFor(state, leader, seen, timings, now).compareTo(timings.tolerance()) < 0) {
             return new Working();
         }
         return switch (server.state()) {

@@ -1,6 +1,7 @@
 package io.matriarch.failover;
 
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param streamingSeenAt on a standby, when it was last seen streaming, confirmed by the leader
  * @param fencedAt when it was last fenced over SSH with nothing left running; forgotten when its agent attaches again
  * @param step what its supervisor is doing, for people
+ * @param changes when things last changed that its reports show
  */
 public record NodeView(
         Contact contact,
@@ -39,7 +41,8 @@ public record NodeView(
         Optional<Instant> lastHeldAt,
         Optional<Instant> streamingSeenAt,
         Optional<Instant> fencedAt,
-        Optional<String> step) {
+        Optional<String> step,
+        Changes changes) {
 
     /** How many marks a trail has, and how far apart they are at least: together they reach back for more than a second. */
     private static final int MARKS = 4;
@@ -51,6 +54,34 @@ public record NodeView(
 
     /** Where the WAL ended that it had when it reported. */
     public record Mark(Instant at, Lsn end) {}
+
+    /** Of an instance in which no change has been seen. */
+    public NodeView(
+            Contact contact,
+            Optional<AgentReport> report,
+            Optional<Instant> reportedAt,
+            Optional<Lsn> lastEnd,
+            List<Mark> trail,
+            Optional<Instant> stoppedSince,
+            Optional<Instant> lastWellAt,
+            Optional<Instant> lastHeldAt,
+            Optional<Instant> streamingSeenAt,
+            Optional<Instant> fencedAt,
+            Optional<String> step) {
+        this(
+                contact,
+                report,
+                reportedAt,
+                lastEnd,
+                trail,
+                stoppedSince,
+                lastWellAt,
+                lastHeldAt,
+                streamingSeenAt,
+                fencedAt,
+                step,
+                Changes.NONE);
+    }
 
     /** Nothing was heard of it. */
     public static NodeView unseen(Instant since) {
@@ -80,7 +111,8 @@ public record NodeView(
                 lastHeldAt,
                 streamingSeenAt,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                changes);
     }
 
     public NodeView detached(Instant at, boolean hostAnswers, String why) {
@@ -99,7 +131,8 @@ public record NodeView(
                 lastHeldAt,
                 streamingSeenAt,
                 fencedAt,
-                step);
+                step,
+                changes);
     }
 
     public NodeView reported(AgentReport next, Instant at) {
@@ -117,7 +150,8 @@ public record NodeView(
                 next.holdsAsStandby() ? Optional.of(at) : lastHeldAt,
                 streamingSeenAt,
                 fencedAt,
-                step);
+                step,
+                changes.after(this, next, at));
     }
 
     private List<Mark> further(Mark mark) {
@@ -141,7 +175,8 @@ public record NodeView(
                 lastHeldAt,
                 Optional.of(at),
                 fencedAt,
-                step);
+                step,
+                changes);
     }
 
     public NodeView fenced(Instant at) {
@@ -156,7 +191,8 @@ public record NodeView(
                 lastHeldAt,
                 streamingSeenAt,
                 Optional.of(at),
-                step);
+                step,
+                changes.fenced());
     }
 
     public NodeView doing(String what) {
@@ -171,7 +207,8 @@ public record NodeView(
                 lastHeldAt,
                 streamingSeenAt,
                 fencedAt,
-                Optional.of(what));
+                Optional.of(what),
+                changes);
     }
 
     public boolean isAttached() {
@@ -255,6 +292,13 @@ public record NodeView(
                 .filter(upstream -> upstream.streaming())
                 .filter(upstream -> upstream.address().filter(server::equals).isPresent()
                         || upstream.address().isEmpty());
+    }
+
+    /** What its last report says of the host at {@code address}. */
+    public Optional<HostProbe.Result> probed(NodeAddress address) {
+        return report.flatMap(AgentReport::probe)
+                .filter(probe -> probe.address().equals(address))
+                .map(HostProbe::result);
     }
 
     /** Whether it reported after {@code moment}. */

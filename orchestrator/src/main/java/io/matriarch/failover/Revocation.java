@@ -4,9 +4,7 @@ import io.matriarch.failover.Assessment.Need;
 import io.matriarch.failover.LeaderCondition.Trouble;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
-import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -14,9 +12,9 @@ import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -25,17 +23,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Durability mode quorum: a leader that is suspected is not waited for. Enough of its standbys are taken away that it can
- * acknowledge nothing any more, and the most advanced of them leads (docs/quorum.md). A wrong suspicion costs a blip and no data, so
- * it may come early; but the orchestrator alone is no witness, and while one standby hears the leader, it lives.
+ * Durability mode quorum: the lease of a suspected leader is not waited for. Enough of its standbys are detached that it can acknowledge
+ * nothing any more, and the most advanced of them leads (docs/quorum.md). A wrong suspicion loses no data but aborts every open transaction,
+ * so that is done at once only when the postmaster is dead or its host is gone. One that may be slow has to show no progress first.
  */
 final class Revocation {
 
     /** How long PostgreSQL of a leader whose agent is there may look unwell. */
     private static final Duration UNWELL = Duration.ofSeconds(2);
-
-    /** A leader that reports has long heard what its standbys had so long before: its agent looks several times meanwhile. */
-    private static final Duration ACKNOWLEDGED = Duration.ofMillis(600);
 
     private final ClusterState state;
     private final Leadership leader;
@@ -155,14 +150,16 @@ final class Revocation {
         if (unhealthy.trouble() == Trouble.ENDING && isRevocable() && !wasStoppedInVain()) {
             return revoke("PostgreSQL of the leader ends", said.evidence());
         }
-        if (unhealthy.isFeltByStandbys()) {
-            silent().forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
-            unheard()
-                    .forEach(standby -> said.add(
-                            new Evidence.StandbyUnheard(standby, positionOf(standby), now), Testimony.CUT_OFF));
+        if (unhealthy.trouble() == Trouble.DESERTED) {
+            unconnected().forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
         }
         if (!said.isEnough()) {
-            return wait("leader-unhealthy", "the leader's agent is there: " + unhealthy.what(), said.evidence());
+            return wait(
+                    "leader-unhealthy",
+                    unhealthy.mayBeSlowness()
+                            ? WalProgress.reasonToWait(unhealthy.what(), timings)
+                            : "the leader's agent is there: " + unhealthy.what(),
+                    said.evidence());
         }
         if (wasStoppedInVain()
                 && isUnchallenged()
@@ -181,7 +178,8 @@ final class Revocation {
         var hearing = witnesses(true);
         hearing.forEach(
                 standby -> said.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), Testimony.LIVES));
-        witnesses(false).forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
+        var settled = isHung() || isGone(gone);
+        witnesses(false).forEach(standby -> said.add(cutOff(standby), settled ? Testimony.CUT_OFF : Testimony.NOTHING));
         if (!hearing.isEmpty()) {
             return wait(
                     "standby-still-receives",
@@ -191,12 +189,44 @@ final class Revocation {
         if (!isRevocable()) {
             return refuse(said.evidence());
         }
-        return said.isEnough()
+        if (!settled && (gone.hostAnswers() || isProbedAs(HostProbe.Result.ACCEPTED))) {
+            return wait(
+                    "leader-slow",
+                    WalProgress.reasonToWait("neither the agent nor replication is heard from", timings),
+                    said.evidence());
+        }
+        return settled && said.isEnough()
                 ? revoke("neither the orchestrator nor any standby hears the leader", said.evidence())
                 : wait(
                         "no-other-witness",
                         "the orchestrator does not hear the leader, and nobody else can say anything of it yet",
                         said.evidence());
+    }
+
+    /** Whether the postmaster refuses connections, or the host's kernel answers no witness at all. */
+    private boolean isGone(LeaderCondition.Unreachable gone) {
+        if (seen.node(leader.instance()).fencedAt().isPresent()) {
+            return true;
+        }
+        return !isProbedAs(HostProbe.Result.ACCEPTED)
+                && (isProbedAs(HostProbe.Result.REFUSED)
+                        || (!gone.hostAnswers() && isProbedAs(HostProbe.Result.NO_ANSWER)));
+    }
+
+    private boolean isProbedAs(HostProbe.Result result) {
+        return reachable().stream().anyMatch(standby -> isProbedAs(result, standby));
+    }
+
+    private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
+        return seen.node(standby).probed(address()).filter(result::equals).isPresent();
+    }
+
+    private boolean isHung() {
+        return WalProgress.isHung(state, leader, seen, timings, now);
+    }
+
+    private NodeAddress address() {
+        return state.instance(leader.instance()).orElseThrow().spec().address();
     }
 
     private Testimony said(LeaderCondition condition) {
@@ -227,17 +257,16 @@ final class Revocation {
         if (!(condition instanceof LeaderCondition.Unhealthy unhealthy)) {
             return Testimony.NOTHING;
         }
+        if (unhealthy.mayBeSlowness()) {
+            return isHung() ? Testimony.CERTAIN : Testimony.DOUBT;
+        }
         var suspected = state.suspicion().map(Suspicion::since).orElse(now);
         var attached = seen.node(leader.instance()).contact().since();
         var since = attached.isAfter(suspected) ? attached : suspected;
         if (!now.isBefore(since.plus(UNWELL))) {
             return Testimony.CERTAIN;
         }
-        return switch (unhealthy.trouble()) {
-            case COMMITS_HANG -> Testimony.CERTAIN;
-            case DESERTED, SILENT -> Testimony.DOUBT;
-            case NO_ROOM, ENDING, ON_ITS_WAY -> Testimony.NOTHING;
-        };
+        return unhealthy.trouble() == Trouble.DESERTED ? Testimony.DOUBT : Testimony.NOTHING;
     }
 
     private Evidence cutOff(InstanceId standby) {
@@ -245,49 +274,23 @@ final class Revocation {
     }
 
     /**
-     * Whether it can acknowledge nothing, by what its standbys say: so many that have streamed from it do not hear it, or are not heard
-     * by it. Where one hears it and is heard, it waits for that one soon. One alone would have nobody to acknowledge its own writes, and
-     * is as likely to be the one that is cut off.
+     * Whether the network separates it from so many of its standbys that it can acknowledge nothing. One alone would have no standby to
+     * acknowledge its own writes, and is as likely to be the one that is cut off.
      */
     boolean isDeserted() {
-        var lost = new ArrayList<>(silent());
-        lost.addAll(unheard());
+        var lost = unconnected();
         return lost.size() > 1
-                && lost.containsAll(witnesses(true))
+                && witnesses(true).isEmpty()
                 && record().filter(stored -> stored.record().isRevokedBy(lost)).isPresent();
     }
 
-    /** Who has streamed from it and does not hear it. */
-    private List<InstanceId> silent() {
-        return witnesses(false).stream().filter(this::hasStreamed).toList();
-    }
-
-    /** Who hears it, and had more on disk a while before it last spoke than it knew then: what they say does not reach it. */
-    private List<InstanceId> unheard() {
-        var says = seen.node(leader.instance()).postgres().filter(PostgresReport::isWritable);
-        return says.isPresent()
-                ? witnesses(true).stream().filter(this::isUnheard).toList()
-                : List.of();
-    }
-
-    private boolean isUnheard(InstanceId standby) {
-        var here = seen.node(leader.instance());
-        return hasStreamed(standby)
-                && here.reportedAt()
-                        .flatMap(at -> seen.node(standby).positionAt(at.minus(ACKNOWLEDGED)))
-                        .filter(had -> links(here, standby).allMatch(link -> lacks(link, had)))
-                        .isPresent();
-    }
-
-    /** What the leader knows of its stream to {@code standby}, also of one that has not been told yet under which name it counts. */
-    private static Stream<StandbyLink> links(NodeView here, InstanceId standby) {
-        return here.postgres().stream()
-                .flatMap(server -> server.standbys().stream())
-                .filter(link -> StandbyName.isOf(standby, link.applicationName()));
-    }
-
-    private static boolean lacks(StandbyLink link, Lsn position) {
-        return link.flushed().filter(known -> !known.isAtLeast(position)).isPresent();
+    /** The standbys that have streamed from it and now get no connection to it. One that is merely slow gets its handshake answered. */
+    private List<InstanceId> unconnected() {
+        return witnesses(false).stream()
+                .filter(this::hasStreamed)
+                .filter(standby -> isProbedAs(HostProbe.Result.NO_ANSWER, standby)
+                        || isProbedAs(HostProbe.Result.REFUSED, standby))
+                .toList();
     }
 
     private boolean hasStreamed(InstanceId standby) {
@@ -358,7 +361,7 @@ final class Revocation {
     }
 
     private boolean hears(NodeView node) {
-        return node.hears(state.instance(leader.instance()).orElseThrow().spec().address(), timings.standbySilence());
+        return node.hears(address(), timings.standbySilence());
     }
 
     private Lsn positionOf(InstanceId standby) {

@@ -13,13 +13,13 @@ final class Testimony {
     /** What has to speak against a leader before it is replaced. */
     static final int ENOUGH = 3;
 
-    /** Its agent knows: PostgreSQL has ended, or commits do not reach its own disk. */
+    /** Its agent knows: PostgreSQL has ended, or is hung. */
     static final int CERTAIN = ENOUGH;
 
     /** Its agent has missed several heartbeats: two of three, for what tells them may be away as well as who sends them. */
     static final int MISSED_HEARTBEATS = 2;
 
-    /** A standby hears nothing from it, or is refused; or it hears nothing from the standby. */
+    /** A standby receives nothing from it, and slowness does not explain that. */
     static final int CUT_OFF = 1;
 
     /** Its lease has run out. */

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param promotion how long a candidate may take before another is tried
  * @param demotion how long a leader may take to stop at a switchover before it is abandoned
  * @param restart how long a restart in place may take before a failover within {@code pg_rpo} is preferred
+ * @param stall how long a primary whose host answers may make no progress at all before it is replaced: as much of {@code pg_rto} as
+ *     leaves time to fail over, in async mode also to wait for its lease
  */
 public record Timings(
         LeaseTimings lease,
@@ -26,13 +28,14 @@ public record Timings(
         Duration evidenceWait,
         Duration promotion,
         Duration demotion,
-        Duration restart) {
+        Duration restart,
+        Duration stall) {
 
     /** The shortest {@code pg_rto} that leaves room for a lease: etcd itself allows no ttl below 2 s. */
     public static final Duration SHORTEST_RTO = Duration.ofSeconds(9);
 
-    /** In quorum mode a wrong suspicion costs a blip and no data, so it may come early: after two reports that did not come. */
-    private static final Duration QUORUM_SILENCE = Duration.ofSeconds(1);
+    /** In quorum mode a host that answers no handshake counts as gone after this part of {@code pg_rto}. */
+    private static final int QUORUM_SILENCES_IN_RTO = 30;
 
     private static final Duration QUORUM_EVIDENCE_WAIT = Duration.ofMillis(500);
 
@@ -50,7 +53,7 @@ public record Timings(
             return known.timings();
         }
         var async = reckon(rto);
-        var timings = quorum ? async.forQuorum() : async;
+        var timings = quorum ? async.forQuorum(rto) : async;
         last = new Known(rto, quorum, timings);
         return timings;
     }
@@ -60,16 +63,33 @@ public record Timings(
         return of(ClusterSettings.defaults().withBounds(rto, ClusterSettings.DEFAULT_RPO_BYTES));
     }
 
-    /**
-     * How long a leader may leave its agent without an answer before it is replaced: as long as a restart may take, but no longer than a lease
-     * lasts. It has yet to be ended after that, within the same {@code pg_rto}.
-     */
-    Duration hanging() {
-        return restart.compareTo(lease.ttl()) < 0 ? restart : lease.ttl();
+    /** With a primary that may stall for as long as a lease lasts. */
+    public Timings(
+            LeaseTimings lease,
+            Duration silence,
+            Duration standbySilence,
+            Duration evidenceWait,
+            Duration promotion,
+            Duration demotion,
+            Duration restart) {
+        this(lease, silence, standbySilence, evidenceWait, promotion, demotion, restart, lease.ttl());
     }
 
-    private Timings forQuorum() {
-        return new Timings(lease, QUORUM_SILENCE, QUORUM_SILENCE, QUORUM_EVIDENCE_WAIT, promotion, demotion, restart);
+    /** How long a process or a disk may be late before that is reported or written to the journal: 7 s at the default {@code pg_rto}. */
+    public Duration tolerance() {
+        return Duration.ofMillis(lease.ttl().toMillis() * 7 / 10);
+    }
+
+    /** How long a TCP handshake may take before it counts as unanswered. */
+    public Duration probe() {
+        return Duration.ofMillis(silence.toMillis() / 2);
+    }
+
+    /** No lease is waited for. */
+    private Timings forQuorum(Duration rto) {
+        var gone = bounded(rto.toMillis() / QUORUM_SILENCES_IN_RTO, 1_000, 5_000);
+        return new Timings(
+                lease, gone, gone, QUORUM_EVIDENCE_WAIT, promotion, demotion, restart, stall.plus(lease.ttl()));
     }
 
     private static Timings reckon(Duration rto) {
@@ -81,7 +101,8 @@ public record Timings(
                 Duration.ofMillis(1_500),
                 bounded(ttl, 3_000, 15_000),
                 bounded(2 * ttl, 6_000, 60_000),
-                bounded(ttl, 5_000, 15_000));
+                bounded(ttl, 5_000, 15_000),
+                rto.minusMillis(ttl).minus(bounded(ttl, 3_000, 15_000)));
     }
 
     private static Duration bounded(long millis, long leastMillis, long mostMillis) {

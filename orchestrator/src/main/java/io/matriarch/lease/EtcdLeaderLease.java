@@ -55,6 +55,11 @@ public final class EtcdLeaderLease implements LeaderLease {
     }
 
     @Override
+    public boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
+        return result(protocol.recordLag(lease, ahead), Budget.of(ticker, patience));
+    }
+
+    @Override
     public Renewal resume(LeaseHandle lease, Duration patience) {
         return renew(lease, patience);
     }

@@ -31,6 +31,11 @@ public record LeaderKeys(String prefix) {
         return prefix + "sync";
     }
 
+    /** The name of the primary while its standbys may lag by more than {@code pg_rpo}, else empty; bound to no lease. */
+    public String ahead() {
+        return prefix + "ahead";
+    }
+
     /** What one member says of itself. */
     String member(InstanceId instance) {
         return prefix + "members/" + instance.value();

@@ -29,6 +29,15 @@ public interface LeaderLease extends AutoCloseable {
     /** Records other standbys for the epoch that is held by {@code lease}, if the record is still the one that was seen. */
     Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience);
 
+    /**
+     * Records whether the standbys of this primary may lag by more than {@code pg_rpo}.
+     *
+     * @return whether etcd has confirmed it; if not, either value may be on record
+     */
+    default boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
+        return false;
+    }
+
     /** Looks whether this instance still holds the key by {@code lease}, and refreshes it: how a restarted agent resumes. */
     Renewal resume(LeaseHandle lease, Duration patience);
 

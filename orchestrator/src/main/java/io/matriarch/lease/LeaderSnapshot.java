@@ -11,9 +11,14 @@ import java.util.Optional;
  * @param epoch absent when no epoch was ever taken
  * @param standbys absent when no leader ever counted acknowledgements
  * @param revision etcd's, of the whole store
+ * @param ahead absent when no asynchronous primary has checked its replication lag
  */
 public record LeaderSnapshot(
-        Optional<Stored> leader, Optional<Stored> epoch, Optional<Stored> standbys, long revision) {
+        Optional<Stored> leader,
+        Optional<Stored> epoch,
+        Optional<Stored> standbys,
+        long revision,
+        Optional<Stored> ahead) {
 
     private static final KeyReader<EpochRecord> EPOCHS = new KeyReader<>(EpochRecord::parse);
     private static final KeyReader<StandbyRecord> STANDBYS = new KeyReader<>(StandbyKey::parse);
@@ -25,6 +30,20 @@ public record LeaderSnapshot(
      * @param leaseId 0 when it is bound to none
      */
     public record Stored(String value, long modRevision, long leaseId) {}
+
+    /** Without the key {@code ahead}. */
+    public LeaderSnapshot(Optional<Stored> leader, Optional<Stored> epoch, Optional<Stored> standbys, long revision) {
+        this(leader, epoch, standbys, revision, Optional.empty());
+    }
+
+    /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */
+    Optional<String> primaryAhead() {
+        return ahead.map(Stored::value).filter(name -> !name.isEmpty());
+    }
+
+    long aheadRevision() {
+        return ahead.map(Stored::modRevision).orElse(0L);
+    }
 
     /** What the epoch key says: epoch 0 of nobody when it is absent, empty when it cannot be read. */
     public Optional<EpochRecord> recorded() {

@@ -21,7 +21,8 @@ public final class LeaderTransactions {
         this.readAll = List.of(
                 new Operation.Read(keys.leader()),
                 new Operation.Read(keys.epoch()),
-                new Operation.Read(keys.standbys()));
+                new Operation.Read(keys.standbys()),
+                new Operation.Read(keys.ahead()));
         this.read = new EtcdTransaction(List.of(), readAll, List.of());
     }
 
@@ -60,6 +61,17 @@ public final class LeaderTransactions {
                 readAll);
     }
 
+    /** Sets or clears the key {@code ahead}. Compares its revision, so that a call that timed out cannot overwrite a later one. */
+    EtcdTransaction recordLag(EpochRecord leader, boolean ahead, LeaderSnapshot seen) {
+        return new EtcdTransaction(
+                List.of(
+                        new Condition.Says(keys.leader(), leader.takenBy()),
+                        new Condition.Says(keys.epoch(), leader.text()),
+                        new Condition.Unchanged(keys.ahead(), seen.aheadRevision())),
+                List.of(new Operation.Write(keys.ahead(), ahead ? leader.takenBy() : "", 0)),
+                List.of());
+    }
+
     /** Writes keys of the cluster while leader and epoch are as {@code record} says. */
     EtcdTransaction writeAsLeader(EpochRecord record, SortedMap<String, String> values) {
         return new EtcdTransaction(
@@ -95,7 +107,11 @@ public final class LeaderTransactions {
     /** What {@link #read}, or {@link #take} in vain, has read. */
     public static LeaderSnapshot snapshot(EtcdTransaction.Answer answer) {
         return new LeaderSnapshot(
-                answer.read().get(0), answer.read().get(1), answer.read().get(2), answer.revision());
+                answer.read().get(0),
+                answer.read().get(1),
+                answer.read().get(2),
+                answer.revision(),
+                answer.read().stream().skip(3).findFirst().flatMap(ahead -> ahead));
     }
 
     /** What {@link #readOne} has read. */

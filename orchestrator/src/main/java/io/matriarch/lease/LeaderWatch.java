@@ -37,8 +37,20 @@ public interface LeaderWatch extends AutoCloseable {
          *
          * @param affirmedAt the revision at which whoever took that epoch last said that it leads
          */
-        record Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt)
+        record Held(
+                String holder,
+                Epoch epoch,
+                long revision,
+                Optional<StoredStandbys> standbys,
+                long affirmedAt,
+                Optional<String> ahead)
                 implements LeaderKey {
+
+            /** With no replication lag on record. */
+            public Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt) {
+                this(holder, epoch, revision, standbys, affirmedAt, Optional.empty());
+            }
+
             /** Said at an earlier revision than any other. */
             public Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
                 this(holder, epoch, revision, standbys, 0);
@@ -55,8 +67,15 @@ public interface LeaderWatch extends AutoCloseable {
          *
          * @param affirmedAt as of {@link Held}
          */
-        record Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt)
+        record Absent(
+                Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt, Optional<String> ahead)
                 implements LeaderKey {
+
+            /** With no replication lag on record. */
+            public Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt) {
+                this(epoch, revision, standbys, affirmedAt, Optional.empty());
+            }
+
             /** Said at an earlier revision than any other. */
             public Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
                 this(epoch, revision, standbys, 0);
@@ -78,5 +97,10 @@ public interface LeaderWatch extends AutoCloseable {
 
         /** Whose acknowledgements the leader may count, as far as that is recorded. */
         Optional<StoredStandbys> standbys();
+
+        /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */
+        default Optional<String> ahead() {
+            return Optional.empty();
+        }
     }
 }

@@ -114,8 +114,13 @@ final class LeadershipRule {
         return seen.leader()
                 .map(key -> key.leaseId() == 0 ? recorded.get().takenBy() : key.value())
                 .<LeaderWatch.LeaderKey>map(holder -> new LeaderWatch.LeaderKey.Held(
-                        holder, epoch, seen.revision(), seen.storedStandbys(), seen.epochRevision()))
+                        holder,
+                        epoch,
+                        seen.revision(),
+                        seen.storedStandbys(),
+                        seen.epochRevision(),
+                        seen.primaryAhead()))
                 .orElseGet(() -> new LeaderWatch.LeaderKey.Absent(
-                        epoch, seen.revision(), seen.storedStandbys(), seen.epochRevision()));
+                        epoch, seen.revision(), seen.storedStandbys(), seen.epochRevision(), seen.primaryAhead()));
     }
 }

@@ -226,6 +226,19 @@ public final class LeaseProtocol {
                 .orElseGet(() -> new Recording.NotRecorded(there));
     }
 
+    /** As {@link LeaderLease#recordLag}. */
+    public LeaseStep<Boolean> recordLag(LeaseHandle lease, boolean ahead) {
+        var leader = new EpochRecord(lease.epoch(), self);
+        return new Transact<>(
+                transactions.read(),
+                reply -> reply instanceof Answer<EtcdTransaction.Answer>(var read)
+                        ? new Transact<>(
+                                transactions.recordLag(leader, ahead, LeaderTransactions.snapshot(read)),
+                                written -> new Done<>(written instanceof Answer<EtcdTransaction.Answer>(var answer)
+                                        && answer.succeeded()))
+                        : new Done<>(false));
+    }
+
     /** As {@link LeaderLease#release}. */
     public LeaseStep<Release> release(LeaseHandle lease) {
         return new LeaseStep.Revoke<>(lease.leaseId(), reply -> switch (reply) {

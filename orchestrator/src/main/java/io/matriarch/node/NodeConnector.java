@@ -2,6 +2,7 @@ package io.matriarch.node;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** How a supervisor reaches its node. Calls return at once; what comes of them arrives at the listener, from any thread. */
@@ -12,6 +13,18 @@ public interface NodeConnector {
      * control channel. The listener hears of each step, and last of {@link LinkEvent.Lost}: one link, one life.
      */
     Link open(NodeProfile profile, Consumer<LinkEvent> listener);
+
+    /** As {@link #open}, for an agent that has been silent for a while: if a signal has stopped it, it is replaced after {@code patience}. */
+    default Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+        return open(profile, listener);
+    }
+
+    /**
+     * Finds out whether the host's kernel answers a TCP handshake.
+     *
+     * @param listener hears false when it has not within {@code patience}; nothing from a connector that cannot find out
+     */
+    default void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {}
 
     /**
      * Logs in and kills the agent and PostgreSQL with every process of it.

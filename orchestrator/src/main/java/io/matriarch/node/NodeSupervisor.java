@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -41,8 +42,9 @@ import org.slf4j.LoggerFactory;
  * <p>The assignment is said again every {@link #SAID_AGAIN} as well: what was sent over a link that has been given up may come
  * out of a network that heals after what was said over the next one, and the agent cannot tell which is the newer.
  *
- * <p>An attached agent that is silent for most of {@link Timings#silence()} is asked for a report; after all of it the link is
- * given up and opened again, which replaces an agent that runs and does not answer.
+ * <p>When an attached agent is silent for most of {@link Timings#silence()}, it is asked for a report and its host is probed. If the host
+ * does not answer, the link is given up at once. If it does, the agent is only slow: the parent hears nothing of it for several seconds.
+ * Then the link is opened again, which replaces an agent that is stopped or hung.
  */
 public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Command> {
 
@@ -90,12 +92,15 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private record LinkSaid(long life, LinkEvent event) implements Command {}
 
+    /** @param silence the number of the silence in which the probe began */
+    private record Probed(long silence, boolean hostAnswers) implements Command {}
+
     private record FenceSaid(FenceOutcome outcome) implements Command {}
 
     private enum Tick implements Command {
-        /** Nothing was heard for a while: ask. */
+        /** Nothing was heard for a while: ask the agent, and probe its host. */
         QUIET,
-        /** Nothing was heard in spite of that: give the link up. */
+        /** The new link has not reached the silent agent either. */
         SILENT,
         /** The back-off is over. */
         REOPEN,
@@ -132,6 +137,10 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private static final String HEARTBEAT = "heartbeat";
     private static final String AGAIN = "again";
+    private static final String SILENT = "silent";
+
+    /** An agent that has just been started on a busy host may take this long from its welcome to its first report. */
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(30);
 
     private final TimerScheduler<Command> timers;
     private final NodeConnector connector;
@@ -148,6 +157,15 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private Optional<Reach> toldDetached = Optional.empty();
     private Backoff backoff = Backoff.NONE;
     private long lives;
+
+    /** Counts the times that the agent fell silent. */
+    private long silences;
+
+    /** How long it has been silent, added up from timers: a pause of this process does not count. */
+    private Duration silentFor = Duration.ZERO;
+
+    private boolean reported;
+
     private State state = new State.BackingOff();
 
     private NodeSupervisor(
@@ -213,6 +231,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case FindDrift(var replyTo) -> onFindDrift(replyTo);
             case Relay(var message) -> sendWhenAttached(message);
             case Fence() -> onFence();
+            case Probed(var silence, var hostAnswers) -> {
+                if (!hostAnswers && silence == silences && state instanceof State.Attached) {
+                    onLost(Reach.HOST_UNREACHABLE, "no report from the agent, and its host answers no TCP handshake");
+                }
+            }
             case FenceSaid(var outcome) -> onFenceSaid(outcome);
             case LinkSaid(var life, var event) -> {
                 if (isOfThisLife(life)) {
@@ -298,6 +321,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         }
         state = new State.Attached(life, link);
         toldDetached = Optional.empty();
+        reported = false;
+        timers.cancel(SILENT);
         watchAgent();
         LOG.info("attached to process {} of {}, build {}", welcome.processId(), instance(), welcome.build());
         if (!opened.equals(profile)) {
@@ -327,6 +352,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private void onReport(AgentReport report) {
         // Only now: an agent that welcomes and falls over at once must not be tried for ever without a pause.
         backoff = Backoff.NONE;
+        reported = true;
         report.outcomes().forEach(outcome -> works.remove(outcome.operation()));
         parent.accept(new NodeNews.Reported(instance(), report));
     }
@@ -337,11 +363,15 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         var delay = backoff.delay(random);
         state = new State.BackingOff();
         timers.startSingleTimer(HEARTBEAT, Tick.REOPEN, delay);
+        tellDetached(reach, why, "next try in " + Amounts.seconds(delay));
+    }
+
+    private void tellDetached(Reach reach, String why, String next) {
         if (toldDetached.filter(told -> told == reach).isPresent()) {
             LOG.debug("{} is still out of reach: {}", instance(), why);
             parent.accept(new NodeNews.Progress(instance(), why));
         } else {
-            LOG.info("no link to {}: {}; next try in {}", instance(), why, Amounts.seconds(delay));
+            LOG.info("no link to {}: {}; {}", instance(), why, next);
             toldDetached = Optional.of(reach);
             parent.accept(new NodeNews.Detached(instance(), reach, why));
         }
@@ -349,26 +379,54 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void onTick(Tick tick) {
         switch (tick) {
-            case QUIET -> {
-                sendWhenAttached(new ToAgent.RequestReport());
-                timers.startSingleTimer(HEARTBEAT, Tick.SILENT, silence().minus(untilAsked()));
-            }
+            case QUIET -> onQuiet();
             case SILENT ->
-                onLost(
+                tellDetached(
                         Reach.AGENT_UNREACHABLE,
-                        "no word from the agent for " + silence().toMillis() + " ms");
+                        "no report from the agent for " + patience().toMillis() + " ms",
+                        "connecting again");
             case STALLED -> onLost(Reach.HOST_UNREACHABLE, "connecting has got nowhere for " + CONNECTOR_PATIENCE);
             case REOPEN -> open();
             case AGAIN -> sayAgain();
         }
     }
 
+    private void onQuiet() {
+        // The new link is opened ahead of time, so that a stopped agent is replaced before the lease of its server
+        // expires.
+        var left = patience().minus(silentFor);
+        var untilReopened = left.minus(timings().probe());
+        if (!untilReopened.isPositive()) {
+            closeLink();
+            open((opened, listener) -> connector.reopen(opened, left, listener));
+            timers.startSingleTimer(SILENT, Tick.SILENT, left);
+            return;
+        }
+        sendWhenAttached(new ToAgent.RequestReport());
+        var self = getContext().getSelf();
+        var silence = silences;
+        connector.probe(profile, timings().probe(), answers -> self.tell(new Probed(silence, answers)));
+        awaitAgent(
+                untilReopened.compareTo(timings().silence()) < 0
+                        ? untilReopened
+                        : timings().silence());
+    }
+
+    private void awaitAgent(Duration time) {
+        silentFor = silentFor.plus(time);
+        timers.startSingleTimer(HEARTBEAT, Tick.QUIET, time);
+    }
+
     private void open() {
+        open(connector::open);
+    }
+
+    private void open(BiFunction<NodeProfile, Consumer<LinkEvent>, Link> opening) {
         lives++;
         var life = lives;
         var self = getContext().getSelf();
         LOG.debug("connecting to {} at {}", instance(), profile.address());
-        var link = connector.open(profile, event -> self.tell(new LinkSaid(life, event)));
+        var link = opening.apply(profile, event -> self.tell(new LinkSaid(life, event)));
         state = new State.Connecting(life, link, profile);
         watchConnector();
     }
@@ -380,6 +438,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void closeLink() {
         timers.cancel(HEARTBEAT);
+        timers.cancel(SILENT);
         asking.values().forEach(replyTo -> replyTo.tell(UNREACHABLE));
         asking.clear();
         switch (state) {
@@ -398,7 +457,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void watchAgent() {
         if (state instanceof State.Attached) {
-            timers.startSingleTimer(HEARTBEAT, Tick.QUIET, untilAsked());
+            silences++;
+            silentFor = Duration.ZERO;
+            awaitAgent(untilAsked());
         }
     }
 
@@ -429,12 +490,23 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         return profile.instance();
     }
 
-    private Duration silence() {
-        return Timings.of(profile.settings()).silence();
+    private Timings timings() {
+        return Timings.of(profile.settings());
+    }
+
+    /** How long the agent may be silent while its host answers. The primary's has less, as its successor has to renew the lease in time. */
+    private Duration patience() {
+        if (!reported) {
+            return FIRST_REPORT;
+        }
+        var tolerance = timings().tolerance();
+        return assignment.filter(Assignment.Lead.class::isInstance).isPresent()
+                ? tolerance.minusMillis(tolerance.toMillis() / 6)
+                : tolerance;
     }
 
     /** Longer than an agent that has nothing new to say lets pass: who works as he should is not asked. */
     private Duration untilAsked() {
-        return Duration.ofMillis(silence().toMillis() * 3 / 4);
+        return Duration.ofMillis(timings().silence().toMillis() * 3 / 4);
     }
 }

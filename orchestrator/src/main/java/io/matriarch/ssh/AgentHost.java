@@ -59,9 +59,10 @@ final class AgentHost {
      *
      * @param sameBuild whether it runs from the jar that we have
      * @param age since it was started, in whole seconds
-     * @param stopped whether a signal has stopped it, so that it will not answer however long it is waited for
+     * @param stopped whether a signal has stopped it, so that it does not answer until it is continued
+     * @param listens whether its control socket is there
      */
-    record RunningAgent(long processId, boolean sameBuild, Duration age, boolean stopped) {}
+    record RunningAgent(long processId, boolean sameBuild, Duration age, boolean stopped, boolean listens) {}
 
     /** Looks around, and makes the agent's directory. */
     Survey survey() throws SshFailure {
@@ -72,7 +73,8 @@ final class AgentHost {
                         answer.value("build").equals(Optional.of("same")),
                         Duration.ofSeconds(Math.max(
                                 0, answer.value("age").map(Long::parseLong).orElse(0L))),
-                        answer.says("stopped")));
+                        answer.says("stopped"),
+                        answer.says("listens")));
         return new Survey(answer.value("java"), answer.value("machine").orElse(""), agent, socketIn(answer));
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.ssh.AgentChannel.Inbound;
 import io.matriarch.ssh.AgentHost.RunningAgent;
@@ -49,24 +50,39 @@ record Attachment(
     private sealed interface Greeting {
         record Welcomed(AgentChannel channel, FromAgent.Welcome welcome) implements Greeting {}
 
-        record Unanswered(String why) implements Greeting {}
+        sealed interface Failure extends Greeting {
+            String why();
+        }
+
+        record Unanswered(String why) implements Failure {}
+
+        /** sshd did not open the channel. */
+        record Refused(String why) implements Failure {}
     }
 
-    Attached attach(NodeProfile profile) throws SshFailure, InterruptedException {
+    /** @param stoppedAgent until when an agent that a signal has stopped is waited for */
+    Attached attach(NodeProfile profile, Deadline stoppedAgent) throws SshFailure, InterruptedException {
         var survey = host.survey();
         if (survey.agent().isEmpty()) {
             ensureJar(survey);
             return start(survey, profile);
         }
         var running = survey.agent().get();
-        return switch (greet(survey.socket(), running)) {
+        return switch (greet(survey.socket(), running, stoppedAgent)) {
             case Greeting.Welcomed(var channel, var welcome)
             when running.sameBuild() -> accept(channel, welcome, profile);
             case Greeting.Welcomed(var channel, var welcome) -> {
                 progress.accept("replacing the agent of build " + welcome.build());
                 yield replace(channel, survey, profile);
             }
-            case Greeting.Unanswered(var why) -> {
+            case Greeting.Refused(var why)
+            when running.listens() ->
+                throw new SshFailure(
+                        Reach.AGENT_UNREACHABLE,
+                        "the agent runs and is left alone, but %s; sshd needs AllowTcpForwarding and AllowStreamLocalForwarding"
+                                .formatted(why));
+            case Greeting.Failure failure -> {
+                var why = failure.why();
                 progress.accept("replacing the agent, process %d: %s".formatted(running.processId(), why));
                 host.endAgent(Duration.ZERO);
                 if (!running.sameBuild()) {
@@ -77,12 +93,17 @@ record Attachment(
         };
     }
 
-    private Greeting greet(String socket, RunningAgent agent) throws SshFailure, InterruptedException {
+    private Greeting greet(String socket, RunningAgent agent, Deadline stoppedAgent)
+            throws SshFailure, InterruptedException {
         if (agent.stopped()) {
-            return new Greeting.Unanswered("a signal has stopped it");
+            var left = stoppedAgent.leftOrAtLeast(POLL);
+            var greeting = greet(socket, left, left);
+            return greeting instanceof Greeting.Unanswered
+                    ? new Greeting.Unanswered("a signal has stopped it")
+                    : greeting;
         }
         var patience = patienceWith(agent);
-        return greet(socket, patience, patience);
+        return greet(socket, agent.listens() ? POLL : patience, patience);
     }
 
     /**
@@ -90,9 +111,8 @@ record Attachment(
      * which would be as busy, a host with too much to do would never have an agent.
      */
     private Duration patienceWith(RunningAgent agent) {
-        return agent.age().compareTo(installation.startPatience()) < 0
-                ? installation.startPatience().minus(agent.age())
-                : settings.helloPatience();
+        var starting = installation.startPatience().minus(agent.age());
+        return starting.compareTo(settings.helloPatience()) > 0 ? starting : settings.helloPatience();
     }
 
     /**
@@ -135,8 +155,8 @@ record Attachment(
         var socket = host.start(survey, configs.of(profile));
         return switch (greet(socket, installation.startPatience(), installation.startPatience())) {
             case Greeting.Welcomed(var channel, var welcome) -> accept(channel, welcome, profile);
-            case Greeting.Unanswered(var why) ->
-                throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent was started, and " + why);
+            case Greeting.Failure failure ->
+                throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent was started, and " + failure.why());
         };
     }
 
@@ -182,7 +202,7 @@ record Attachment(
                 }
                 case Opening.NotOpened(var why) -> {
                     if (left.compareTo(POLL) < 0) {
-                        return new Greeting.Unanswered(why);
+                        return new Greeting.Refused(why);
                     }
                     pause();
                 }

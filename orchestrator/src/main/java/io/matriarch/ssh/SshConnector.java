@@ -1,12 +1,18 @@
 package io.matriarch.ssh;
 
+import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.RandomIds;
+import io.matriarch.runtime.TcpProbe;
 import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -47,11 +53,24 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
 
     @Override
     public Link open(NodeProfile profile, Consumer<LinkEvent> listener) {
-        var link = new SshLink(this, profile, listener);
+        return reopen(profile, Timings.of(profile.settings()).tolerance(), listener);
+    }
+
+    @Override
+    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+        var link = new SshLink(this, profile, Deadline.in(patience, ticker), listener);
         if (!start(link::live)) {
             listener.accept(new LinkEvent.Lost(Reach.HOST_UNREACHABLE, "the orchestrator is stopping"));
         }
         return link;
+    }
+
+    /** PostgreSQL's port comes first, because sshd logs a connection without a login and may penalize its source. */
+    @Override
+    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
+        var ports = List.of(profile.settings().port(), settings.port(), settings.port());
+        start(() -> TcpProbe.of(profile.address(), ports, patience)
+                .ifPresent(result -> listener.accept(result != HostProbe.Result.NO_ANSWER)));
     }
 
     @Override

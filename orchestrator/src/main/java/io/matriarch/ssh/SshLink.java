@@ -5,6 +5,7 @@ import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.runtime.Deadline;
 import io.matriarch.ssh.AgentChannel.Inbound;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class SshLink implements Link {
 
     private final SshConnector connector;
     private final NodeProfile profile;
+    private final Deadline stoppedAgent;
     private final Consumer<LinkEvent> listener;
     private final BlockingQueue<Outbound> outbound = new ArrayBlockingQueue<>(UNSENT_MESSAGES);
     private final CountDownLatch heardOut = new CountDownLatch(1);
@@ -57,7 +59,9 @@ final class SshLink implements Link {
     /** Guarded by this. */
     private Optional<SshSession> session = Optional.empty();
 
-    SshLink(SshConnector connector, NodeProfile profile, Consumer<LinkEvent> listener) {
+    /** @param stoppedAgent until when an agent that a signal has stopped is waited for */
+    SshLink(SshConnector connector, NodeProfile profile, Deadline stoppedAgent, Consumer<LinkEvent> listener) {
+        this.stoppedAgent = stoppedAgent;
         this.connector = connector;
         this.profile = profile;
         this.listener = listener;
@@ -136,7 +140,7 @@ final class SshLink implements Link {
             ssh.close();
             return;
         }
-        var there = connector.attachment(ssh, profile, this::progress).attach(profile);
+        var there = connector.attachment(ssh, profile, this::progress).attach(profile, stoppedAgent);
         try (var channel = there.channel()) {
             synchronized (this) {
                 attached = true;

@@ -41,7 +41,7 @@ public record SshSettings(
                 knownHostsFile,
                 Duration.ofSeconds(4),
                 Duration.ofSeconds(15),
-                Duration.ofSeconds(2),
+                Duration.ofSeconds(20),
                 Duration.ofSeconds(1));
     }
 

@@ -26,6 +26,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -44,6 +45,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PhaseDuration;
+import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
@@ -108,6 +110,9 @@ public final class EventSentences {
             case FailoverCompleted e ->
                 "failover done: %s leads, epoch %s, timeline %s; %s"
                         .formatted(e.leader(), e.epoch(), e.timeline(), phases(e.phases()));
+            case LeaderPromoted e ->
+                "%s is promoted, epoch %s, timeline %s; waiting for the first acknowledged write"
+                        .formatted(e.leader(), e.epoch(), e.timeline());
             case FailoverAbandoned e -> "failover to %s abandoned: %s".formatted(e.candidate(), e.reason());
             case SwitchoverStarted e ->
                 "switchover from %s to %s begins, epoch %s%s"
@@ -174,6 +179,7 @@ public final class EventSentences {
             case InstanceHealthChanged e -> List.of();
             case LeaderRecovered e -> List.of();
             case FailoverCompleted e -> List.of();
+            case LeaderPromoted e -> List.of();
             case FailoverAbandoned e -> List.of();
             case RevocationAbandoned e -> List.of();
             case StandbySetChosen e -> List.of();
@@ -220,7 +226,23 @@ public final class EventSentences {
             return "%s takes the lead with other data, epoch %s: %s".formatted(e.to(), e.epoch(), e.reason());
         }
         var from = e.from().map(leader -> "from %s ".formatted(leader)).orElse("");
-        return "failover %sto %s begins, epoch %s: %s".formatted(from, e.to(), e.epoch(), e.reason());
+        var loss = e.possibleLoss()
+                .map(possible -> "; possible loss: " + words(possible))
+                .orElse("");
+        return "failover %sto %s begins, epoch %s: %s%s".formatted(from, e.to(), e.epoch(), e.reason(), loss);
+    }
+
+    private static String words(PossibleLoss loss) {
+        var known = Amounts.bytes(loss.knownBytes());
+        if (loss.atMostBytes().isEmpty()) {
+            return "%s known, no upper bound".formatted(known);
+        }
+        long most = loss.atMostBytes().get();
+        if (most > loss.knownBytes()) {
+            return "%s known, up to %s and what was written since the last lag check"
+                    .formatted(known, Amounts.bytes(most));
+        }
+        return most == 0 ? "none" : known;
     }
 
     private static String started(RolloutStarted e) {

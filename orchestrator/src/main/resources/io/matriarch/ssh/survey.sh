@@ -41,6 +41,7 @@ for pid in $(agents); do
     case $(sed 's/.*) //' "/proc/$pid/stat" 2>/dev/null) in
         T* | t*) echo "stopped yes" ;;
     esac
+    if [ -S "$agent/agent.sock" ] || [ -S "$(cat "$agent/socket-path" 2>/dev/null)" ]; then echo "listens yes"; fi
     break
 done
 tell_socket

@@ -20,6 +20,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
@@ -99,6 +100,12 @@ final class AgentWorld {
     boolean records = true;
 
     private long revision = 10;
+
+    /** Whether it says that the standbys may lag by more than pg_rpo. */
+    boolean lagOnRecord;
+
+    /** What the host of the primary answers a standby. */
+    HostProbe.Result primaryHost = HostProbe.Result.ACCEPTED;
 
     // PostgreSQL
     Optional<ServerRole> running = Optional.empty();
@@ -406,6 +413,11 @@ final class AgentWorld {
         return report().postgres();
     }
 
+    /** For which standbys commits wait. */
+    StandbySet waitsFor() {
+        return counts.map(ServerWork.Count::standbys).orElse(StandbySet.NONE);
+    }
+
     boolean isWritable() {
         return running.filter(role -> role == ServerRole.PRIMARY).isPresent();
     }
@@ -506,6 +518,8 @@ final class AgentWorld {
             }
             case Action.LookAtArchive(var id, var _, var _) ->
                 after(1, new Input.ArchiveSeen(id, new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+            case Action.Probe probe ->
+                after(1, new Input.Probed(probe.id(), Optional.of(new HostProbe(probe.address(), primaryHost))));
             case Action.Backup backup -> backups.add(backup);
             case Action.Restore restore -> restores.add(restore);
             case Action.KeepConfig _,
@@ -538,7 +552,9 @@ final class AgentWorld {
             counts = Optional.of(count);
         }
         var told = counts.filter(_ -> isWritable() || work.givesWrites());
-        if (told.isPresent() && !told.get().standbys().isEmpty()) {
+        if (told.isPresent()
+                && !told.get().standbys().isEmpty()
+                && !told.get().epoch().equals(Epoch.NONE)) {
             var recorded = standbys.map(StoredStandbys::record);
             if (recorded.filter(r -> r.epoch().equals(told.get().epoch())
                             && r.inForce().contains(told.get().standbys()))
@@ -652,6 +668,10 @@ final class AgentWorld {
             case LeaseCall.Resume(var handle) -> new LeaseAnswer.Renewed(renew(handle));
             case LeaseCall.Affirm(var handle) -> new LeaseAnswer.Renewed(renew(handle));
             case LeaseCall.RecordStandbys what -> new LeaseAnswer.Recorded(record(what));
+            case LeaseCall.RecordLag(var _, var ahead) -> {
+                lagOnRecord = etcdAnswers ? ahead : lagOnRecord;
+                yield new LeaseAnswer.LagRecorded(etcdAnswers);
+            }
             case LeaseCall.Release(var handle) -> {
                 if (!etcdAnswers) {
                     yield new LeaseAnswer.Released(new Release.Unknown("frozen"));

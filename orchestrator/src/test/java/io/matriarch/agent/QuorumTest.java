@@ -37,14 +37,16 @@ class QuorumTest {
         assertThat(world.works()).startsWith("Acquire 2", "Count", "Promote");
         assertThat(world.state.acknowledging().counts(new Epoch(2), BOTH)).isTrue();
     }
-
+    /** Promoted by hand before that, it could have writes acknowledged that the holder of the key lacks. */
     @Test
-    void tellsPostgresWhomToCountWhileTheKeyIsStillHeldByAnother() {
+    void tellsPostgresWhomToCountOnlyOnceItHasTheKey() {
         var world = new AgentWorld().runningStandby().keyHeld("pg-test-2", 1).attached();
+
         world.told(leadCounting(2, BOTH)).settles();
-        assertThat(world.works()).startsWith("Acquire 2", "Count", "Acquire 2").doesNotContain("Promote");
+        assertThat(world.works()).containsOnly("Acquire 2");
+
         world.holder = Optional.empty();
-        assertThat(world.forgetsActions().settles().works()).startsWith("Acquire 2", "Promote");
+        assertThat(world.forgetsActions().settles().works()).startsWith("Acquire 2", "Count", "Promote");
     }
 
     @Test

@@ -139,7 +139,46 @@ class SingingTest {
         assertThat(world.report().ailment()).contains(Ailment.COMMITS_WAIT);
         world.diskCommits = false;
         world.runs(Duration.ofSeconds(5));
+        assertThat(world.report().ailment()).isEmpty();
+        world.runs(Duration.ofSeconds(4));
         assertThat(world.report().ailment()).contains(Ailment.COMMITS_HANG);
+    }
+
+    @Test
+    void aCommitThatIsLateDoesNotHangWhileWalIsFlushed() {
+        var world = new AgentWorld().runningStandby().attached().told(lead(2)).settles();
+        world.diskCommits = false;
+
+        for (var step = 1; step <= 20; step++) {
+            world.position = new Lsn(step * 100_000L);
+            world.links = List.of(AgentWorld.link(AgentWorld.OTHER, 0, step * 100_000L));
+            assertThat(world.runs(Duration.ofSeconds(3)).report().servesWrites())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void discardsWhatItMeasuredWhileItWasPausedItself() {
+        var world = new AgentWorld().runningStandby().attached().told(lead(2)).settles();
+        world.diskCommits = false;
+
+        world.runs(Duration.ofSeconds(4)).freezes(Duration.ofSeconds(5)).settles();
+
+        assertThat(world.report().servesWrites()).isTrue();
+    }
+
+    @Test
+    void awaitsItsFirstWriteUntilAStandbyHasAcknowledgedOne() {
+        var world = new AgentWorld().runningStandby().attached();
+        world.standbysAcknowledge = false;
+        assertThat(world.told(lead(2)).settles().report().awaitsFirstWrite()).isEmpty();
+
+        world.told(AgentWorld.leadCounting(3, StandbySet.of(List.of(AgentWorld.OTHER))))
+                .runs(Duration.ofSeconds(3));
+
+        assertThat(world.isWritable()).isTrue();
+        assertThat(world.report().awaitsFirstWrite()).contains(new Epoch(3));
+        assertThat(counting().report().awaitsFirstWrite()).isEmpty();
     }
 
     @Test
@@ -149,6 +188,8 @@ class SingingTest {
         assertThat(world.report().ailment()).isEmpty();
         world.diskCommits = false;
         world.runs(Duration.ofSeconds(5));
+        assertThat(world.report().ailment()).isEmpty();
+        world.runs(Duration.ofSeconds(4));
         assertThat(world.report().ailment()).contains(Ailment.COMMITS_HANG);
         assertThat(world.report().servesWrites()).isFalse();
         assertThat(world.isWritable())

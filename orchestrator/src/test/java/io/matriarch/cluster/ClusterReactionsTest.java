@@ -25,6 +25,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -120,6 +121,7 @@ class ClusterReactionsTest {
         var scene = aCluster().hangingAt(1, "0/3000000").react();
         scene.after(Duration.ofSeconds(1)).hangingAt(1, "0/3000000").react().react();
         scene.after(Duration.ofSeconds(1)).primaryAt(1, "0/3000000").react().react();
+        scene.after(Duration.ofSeconds(7)).primaryAt(1, "0/3000000").react();
         assertThat(scene.recorded())
                 .filteredOn(InstanceHealthChanged.class::isInstance)
                 .extracting(event -> ((InstanceHealthChanged) event).ailment())
@@ -170,10 +172,11 @@ class ClusterReactionsTest {
         var scene = crashedWithACompleteStandby().react().leaderKeyHeldBy(2).promotedAndSilent(2, 2);
         assertThat(scene.react().recorded())
                 .extracting(Object::getClass)
-                .endsWith(FailoverStarted.class, FailoverCompleted.class);
+                .endsWith(FailoverStarted.class, LeaderPromoted.class);
         assertThat(scene.state().leader())
                 .hasValueSatisfying(leader -> assertThat(leader.timeline()).isEqualTo(new Timeline(2)));
-        scene.after(Duration.ofSeconds(3)).promotedAndSilent(2, 2).react();
+
+        scene.after(Duration.ofSeconds(7)).promotedAndSilent(2, 2).react();
         assertThat(scene.recorded()).last().isInstanceOf(LeaderSuspected.class);
     }
 

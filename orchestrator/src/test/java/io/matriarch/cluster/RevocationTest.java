@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -75,20 +76,68 @@ class RevocationTest {
             assertThat(Assignments.of(scene.state(), instance(seq))).contains(new Assignment.Detach(new Epoch(2)));
         }
     }
+    /** Its agent says that commits hang after 7 s without WAL progress; {@code more} later nothing has changed. */
+    private static Scene hangingFor(Scene scene, Duration more) {
+        scene.after(Duration.ofSeconds(7))
+                .primaryAt(1, "0/3000000")
+                .hangingAt(1, "0/3000000")
+                .react();
+        return scene.after(more)
+                .silentStandbyAt(2, "0/3000000", HostProbe.Result.ACCEPTED)
+                .silentStandbyAt(3, "0/3000000", HostProbe.Result.ACCEPTED)
+                .hangingAt(1, "0/3000000")
+                .react();
+    }
 
     @Test
-    void takesTheStandbysAwayAtOnceWhenCommitsHang() {
-        var scene = aQuorumCluster()
-                .recorded(1, StandbyRecord.settled(new Epoch(1), BOTH), 7)
-                .standbyAt(2, "0/3000500")
-                .standbyAt(3, "0/3000500")
-                .hangingAt(1, "0/3000500")
-                .react();
-        assertThat(scene.recorded())
+    void detachesTheStandbysOnlyWhenCommitsHaveHungForMostOfTheRto() {
+        assertThat(hangingFor(aQuorumCluster(), Duration.ofMillis(12_900)).recorded())
+                .noneMatch(event -> event instanceof RevocationStarted);
+        assertThat(hangingFor(aQuorumCluster(), Duration.ofSeconds(13)).recorded())
                 .last()
                 .isInstanceOfSatisfying(
                         RevocationStarted.class,
                         started -> assertThat(started.reason()).contains("commits hang"));
+    }
+
+    @Test
+    void waitsForASilentPrimaryWhoseHostAnswersAStandby() {
+        var scene = unheard()
+                .silentStandbyAt(2, "0/3000000", HostProbe.Result.ACCEPTED)
+                .cutOffStandbyAt(3, "0/3000000")
+                .react();
+
+        assertThat(scene.assessed())
+                .isInstanceOfSatisfying(
+                        Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("leader-slow"));
+
+        scene.after(Duration.ofSeconds(18))
+                .silentStandbyAt(2, "0/3000000", HostProbe.Result.ACCEPTED)
+                .cutOffStandbyAt(3, "0/3000000");
+        assertThat(scene.react().recorded()).last().isInstanceOf(RevocationStarted.class);
+    }
+
+    @Test
+    void waitsForASilentPrimaryWhoseHostAnswersTheOrchestrator() {
+        var scene = aQuorumCluster()
+                .agentVanishes(1)
+                .after(Duration.ofSeconds(8))
+                .cutOffStandbyAt(2, "0/3000000")
+                .cutOffStandbyAt(3, "0/3000000");
+
+        assertThat(scene.assessed())
+                .isInstanceOfSatisfying(
+                        Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("leader-slow"));
+    }
+
+    @Test
+    void doesNotWaitForASilentAgentWhosePostmasterRefusesConnections() {
+        var scene = aQuorumCluster()
+                .after(Duration.ofSeconds(2))
+                .silentStandbyAt(2, "0/3000000", HostProbe.Result.REFUSED)
+                .silentStandbyAt(3, "0/3000000", HostProbe.Result.REFUSED);
+
+        assertThat(scene.react().recorded()).last().isInstanceOf(RevocationStarted.class);
     }
 
     @Test
@@ -99,10 +148,7 @@ class RevocationTest {
             scene.happened(new InstanceRedeclared(
                     new InstanceSpec(spec.id(), spec.address(), DeclaredRole.OFFLINE), Instant.EPOCH));
         }
-        scene.standbyAt(2, "0/3000500")
-                .standbyAt(3, "0/3000500")
-                .hangingAt(1, "0/3000500")
-                .react();
+        hangingFor(scene, Duration.ofSeconds(13));
 
         assertThat(scene.recorded())
                 .noneMatch(event -> event instanceof RevocationStarted)
@@ -148,19 +194,14 @@ class RevocationTest {
     }
 
     @Test
-    void replacesALeaderThatDoesNotHearWhatItsStandbysSay() {
-        var longAgo = Duration.ofMillis(700);
-        assertThat(deaf("0/3000600", longAgo).recorded()).noneMatch(event -> event instanceof RevocationStarted);
-        assertThat(deaf("0/3000500", Duration.ofMillis(300)).recorded())
-                .noneMatch(event -> event instanceof RevocationStarted);
-        assertThat(deaf("0/3000500", longAgo).recorded())
-                .last()
-                .isInstanceOfSatisfying(
-                        RevocationStarted.class,
-                        started -> assertThat(started.evidence())
-                                .extracting(Evidence::fact)
-                                .filteredOn(Evidence.StandbyUnheard.class::isInstance)
-                                .hasSize(2));
+    void standbysThatAreSlowThemselvesAreNoEvidenceAgainstThePrimary() {
+        var scene = waiting(Duration.ofMinutes(1))
+                .silentStandbyAt(2, "0/3000500", HostProbe.Result.ACCEPTED)
+                .silentStandbyAt(3, "0/3000500", HostProbe.Result.ACCEPTED);
+
+        assertThat(scene.react().recorded()).noneMatch(event -> event instanceof LeaderSuspected);
+        assertThat(deaf("0/3000500", Duration.ofSeconds(5)).recorded())
+                .noneMatch(event -> event instanceof LeaderSuspected);
     }
 
     /** It streamed before the cluster was declared to lose nothing. */
@@ -198,26 +239,23 @@ class RevocationTest {
     }
 
     @Test
-    void aServerThatDoesNotAnswerIsReplacedAtOnceWhenNoStandbyHearsItAndLaterOtherwise() {
-        var unheard = silent().cutOffStandbyAt(3, "0/3000500").react();
-        assertThat(unheard.recorded()).last().isInstanceOf(RevocationStarted.class);
+    void aServerThatDoesNotAnswerStaysAsLongAsAStandbyReceivesWal() {
+        var scene = aQuorumCluster();
+        for (var step = 1; step <= 9; step++) {
+            scene.after(Duration.ofSeconds(5))
+                    .promotedAndSilent(1, 1)
+                    .standbyAt(2, "0/3%d00000".formatted(step))
+                    .standbyAt(3, "0/3000000")
+                    .react();
+        }
+        assertThat(scene.recorded()).isEmpty();
 
-        var heard = silent().standbyAt(3, "0/3000500").react();
-        assertThat(heard.recorded()).noneMatch(event -> event instanceof RevocationStarted);
-        heard.after(Duration.ofSeconds(2))
-                .standbyAt(2, "0/3000500")
-                .standbyAt(3, "0/3000500")
-                .react();
-        assertThat(heard.recorded()).last().isInstanceOf(RevocationStarted.class);
-    }
-
-    private static Scene silent() {
-        return aQuorumCluster()
-                .after(Duration.ofMinutes(1))
-                .streamed(2)
-                .streamed(3)
+        scene.after(Duration.ofSeconds(20))
                 .promotedAndSilent(1, 1)
-                .cutOffStandbyAt(2, "0/3000500");
+                .standbyAt(2, "0/3900000")
+                .standbyAt(3, "0/3000000")
+                .react();
+        assertThat(scene.recorded()).last().isInstanceOf(RevocationStarted.class);
     }
 
     @Test
@@ -226,7 +264,11 @@ class RevocationTest {
         assertThat(scene.assessed())
                 .isInstanceOfSatisfying(
                         Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("no-other-witness"));
-        assertThat(scene.leaseRunsOut().react().recorded()).last().isInstanceOf(RevocationStarted.class);
+        scene.leaseRunsOut()
+                .after(Duration.ofSeconds(20))
+                .pledgedStoppedAt(2, "0/3000500")
+                .pledgedStoppedAt(3, "0/3000500");
+        assertThat(scene.react().recorded()).last().isInstanceOf(RevocationStarted.class);
     }
 
     @Test

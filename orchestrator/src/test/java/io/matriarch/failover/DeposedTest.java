@@ -39,6 +39,14 @@ class DeposedTest {
     }
 
     @Test
+    void isNotFencedAgainWhenItsNewAgentIsSlowToReport() {
+        var scene =
+                replacedUnseen().agentVanishes(1).fencedOverSsh(1).attached(1).after(Duration.ofSeconds(3));
+
+        assertThat(toBeFenced(scene.agentVanishes(1))).isEmpty();
+    }
+
+    @Test
     void isLeftAloneOnceItWasSeenAsAStandby() {
         var scene = replacedUnseen().attached(1).standbyAt(1, "0/3000000");
 

@@ -366,7 +366,7 @@ class FailoverPolicyTest {
         var scene = aCluster().hangingAt(1, "0/3000000").react();
         assertWaits(scene, "leader-unhealthy");
         assertThat(scene.state().suspicion()).isPresent();
-        scene.after(Duration.ofSeconds(5))
+        scene.after(Duration.ofSeconds(10))
                 .hangingAt(1, "0/3000000")
                 .standbyAt(2, "0/3000000")
                 .standbyAt(3, "0/3000000");

@@ -13,6 +13,7 @@ import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +54,24 @@ class EtcdLeaderWatchIT {
         Eventually.within(AT_ONCE, () -> absent(1));
         take(2);
         Eventually.within(AT_ONCE, () -> heldFor(2));
+    }
+
+    @Test
+    void replicationLagIsRecordedOnlyUnderTheLeaderKeyAndOutlivesIt() {
+        watching();
+        var held = take(1);
+
+        assertThat(lease.recordLag(held, true, PATIENCE)).isTrue();
+        assertThat(lease.recordLag(held, false, PATIENCE)).isTrue();
+        assertThat(etcd.ctl("get", "/pg/pg-test/ahead", "--print-value-only")).isBlank();
+        assertThat(lease.recordLag(held, true, PATIENCE)).isTrue();
+        lease.release(held, PATIENCE);
+
+        assertThat(lease.recordLag(held, false, PATIENCE)).isFalse();
+        Eventually.within(
+                BY_POLL,
+                () -> told.get() instanceof LeaderKey.Absent gone
+                        && gone.ahead().equals(Optional.of("pg-test-1")));
     }
 
     @Test
@@ -193,13 +212,13 @@ class EtcdLeaderWatchIT {
     }
 
     private boolean heldFor(long epoch) {
-        return told.get() instanceof LeaderKey.Held(var holder, var recorded, var revision, var standbys, var _)
+        return told.get() instanceof LeaderKey.Held(var holder, var recorded, var revision, var standbys, var _, var _)
                 && holder.equals("pg-test-1")
                 && recorded.equals(new Epoch(epoch));
     }
 
     private boolean absent(long epoch) {
-        return told.get() instanceof LeaderKey.Absent(var recorded, var revision, var standbys, var _)
+        return told.get() instanceof LeaderKey.Absent(var recorded, var revision, var standbys, var _, var _)
                 && recorded.equals(new Epoch(epoch));
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.node;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
 final class FakeConnector implements NodeConnector {
 
     final List<FakeLink> links = new CopyOnWriteArrayList<>();
+    final List<Consumer<Boolean>> probes = new CopyOnWriteArrayList<>();
     final List<Consumer<FenceOutcome>> fences = new CopyOnWriteArrayList<>();
 
     @Override
@@ -17,6 +19,11 @@ final class FakeConnector implements NodeConnector {
         var link = new FakeLink(profile, listener);
         links.add(link);
         return link;
+    }
+
+    @Override
+    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
+        probes.add(listener);
     }
 
     @Override

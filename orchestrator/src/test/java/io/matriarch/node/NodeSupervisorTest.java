@@ -26,6 +26,7 @@ import io.matriarch.testing.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -184,14 +185,61 @@ class NodeSupervisorTest {
     }
 
     @Test
-    void asksASilentAgentAndGivesTheLinkUpWhenItDoesNotAnswer() {
+    void asksASilentAgentAndGivesTheLinkUpWhenItsHostDoesNotAnswer() {
         attached(1);
-        time.timePasses(MOST_OF_SILENCE);
-        Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.RequestReport()));
-        time.timePasses(SILENCE.minus(MOST_OF_SILENCE));
-        assertThat(parent.expectMessageClass(NodeNews.Detached.class).reach()).isEqualTo(Reach.AGENT_UNREACHABLE);
+
+        probed(MOST_OF_SILENCE, 1).accept(false);
+
+        assertThat(parent.expectMessageClass(NodeNews.Detached.class).reach()).isEqualTo(Reach.HOST_UNREACHABLE);
+        assertThat(link(1).sent).containsExactly(new ToAgent.RequestReport());
         assertThat(link(1).closed).isTrue();
         opensAfter(Duration.ofMillis(100), 2);
+    }
+
+    @Test
+    void waitsForASilentAgentWhoseHostAnswers() {
+        attached(1);
+        reported(1);
+
+        probed(MOST_OF_SILENCE, 1).accept(true);
+        probed(SILENCE, 2).accept(true);
+        probed(SILENCE, 3).accept(true);
+        assertThat(link(1).closed).isFalse();
+
+        opensAfter(Duration.ofMillis(500), 2);
+        parent.expectNoMessage(Duration.ofMillis(100));
+        time.timePasses(Duration.ofSeconds(1));
+        assertThat(parent.expectMessageClass(NodeNews.Detached.class).reach()).isEqualTo(Reach.AGENT_UNREACHABLE);
+    }
+
+    @Test
+    void waitsLongerForTheFirstReportOfAnAgent() {
+        attached(1);
+
+        probed(MOST_OF_SILENCE, 1).accept(true);
+        for (var probe = 2; probe <= 10; probe++) {
+            probed(SILENCE, probe).accept(true);
+        }
+
+        assertThat(link(1).closed).isFalse();
+    }
+
+    @Test
+    void ignoresAProbeThatAReportHasOvertaken() {
+        attached(1);
+        var probe = probed(MOST_OF_SILENCE, 1);
+        reported(1);
+
+        probe.accept(false);
+
+        parent.expectNoMessage(Duration.ofMillis(100));
+    }
+
+    private Consumer<Boolean> probed(Duration after, int number) {
+        time.timePasses(after);
+        Eventually.within(LIMIT, () -> world.probes.size() == number);
+        parent.expectNoMessage(Duration.ofMillis(20));
+        return world.probes.getLast();
     }
 
     @Test
@@ -207,9 +255,7 @@ class NodeSupervisorTest {
     @Test
     void doesNotListenToALinkThatItGaveUp() {
         attached(1);
-        time.timePasses(MOST_OF_SILENCE);
-        Eventually.within(LIMIT, () -> !link(1).sent.isEmpty());
-        time.timePasses(SILENCE.minus(MOST_OF_SILENCE));
+        probed(MOST_OF_SILENCE, 1).accept(false);
         parent.expectMessageClass(NodeNews.Detached.class);
         link(1).say(report());
         link(1).lose(Reach.HOST_UNREACHABLE);

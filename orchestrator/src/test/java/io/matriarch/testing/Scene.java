@@ -11,6 +11,7 @@ import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
@@ -326,7 +327,9 @@ public final class Scene {
     }
 
     private Scene ailingAt(int seq, String lsn, Ailment ailment) {
+        var before = seen;
         primaryAt(seq, lsn);
+        seen = before;
         return said(seq, Optional.of(ailment), Optional.empty());
     }
 
@@ -404,9 +407,57 @@ public final class Scene {
         return this;
     }
 
-    /** A standby whose stream is cut. */
+    /** A standby whose stream is cut, and whose handshake the host of the first leader does not answer. */
     public Scene cutOffStandbyAt(int seq, String lsn) {
-        return report(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false), Optional.empty());
+        return silentStandbyAt(seq, lsn, HostProbe.Result.NO_ANSWER);
+    }
+
+    /** A standby that receives nothing, and what the host of the first leader answers it. */
+    public Scene silentStandbyAt(int seq, String lsn, HostProbe.Result answer) {
+        report(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false), Optional.empty());
+        return adding(seq, Optional.of(new HostProbe(new NodeAddress("10.10.10.11"), answer)), Optional.empty());
+    }
+
+    /** A primary that has not acknowledged a write yet. */
+    public Scene awaitingFirstWriteAt(int seq, String lsn) {
+        return primaryAt(seq, lsn).adding(seq, Optional.empty(), Optional.of(state.epoch()));
+    }
+
+    private Scene adding(int seq, Optional<HostProbe> probe, Optional<Epoch> awaitsFirstWrite) {
+        var last = lastReport(seq);
+        var report = new AgentReport(
+                last.sequence(),
+                last.instance(),
+                last.accepted(),
+                last.postgres(),
+                last.heldEpoch(),
+                last.authority(),
+                last.activity(),
+                last.outcomes(),
+                last.obstacle(),
+                last.pledged(),
+                last.ailment(),
+                last.troubles(),
+                last.appeal(),
+                last.archive(),
+                probe,
+                awaitsFirstWrite);
+        reports.put(instance(seq), report);
+        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        return this;
+    }
+
+    /** The lease has expired, and etcd says that the standbys of {@code seq} may lag by more than pg_rpo. */
+    public Scene leaseRunsOutWithLagOf(int seq) {
+        seen = seen.keySeen(
+                new LeaderKey.Absent(
+                        seen.recordedEpoch(),
+                        8,
+                        Optional.empty(),
+                        0,
+                        Optional.of(instance(seq).value())),
+                now);
+        return this;
     }
 
     /** A standby that has pledged the last epoch and receives from nobody. */

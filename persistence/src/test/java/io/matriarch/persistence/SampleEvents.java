@@ -28,6 +28,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -131,6 +132,7 @@ public final class SampleEvents {
                         verdicts(),
                         at(19)),
                 new FailoverAbandoned(operation(3), SECOND, TWO, "it was not promoted within 15 s", at(20)),
+                new LeaderPromoted(operation(3), SECOND, TWO, new Timeline(2), at(21)),
                 new FailoverCompleted(operation(3), SECOND, TWO, new Timeline(2), phases(), at(21)),
                 new SwitchoverStarted(operation(4), THIRD, TWO, ONE, verdicts(), at(22)),
                 new SwitchoverPrepared(operation(4), TWO, at(22)),

@@ -225,8 +225,9 @@ record Configuration(
         values.put("wal_keep_size", "256MB");
         values.put("max_slot_wal_keep_size", "4GB");
         values.put("hot_standby_feedback", "on");
-        values.put("wal_sender_timeout", "5s");
-        values.put("wal_receiver_timeout", "5s");
+        // Each side pings after half of this, so a stall of 5 s on the other side ends no stream.
+        values.put("wal_sender_timeout", "12s");
+        values.put("wal_receiver_timeout", "12s");
         values.put("wal_receiver_status_interval", "1s");
         // So long a standby that nobody has told anything waits between two attempts to reach its leader; the default
         // is

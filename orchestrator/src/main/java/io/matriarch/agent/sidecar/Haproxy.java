@@ -3,6 +3,7 @@ package io.matriarch.agent.sidecar;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Proof;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.failover.Timings;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.PoolerSpec;
@@ -186,7 +187,11 @@ final class Haproxy {
                 "timeout connect 5s",
                 "timeout client 24h",
                 "timeout server 24h",
-                "timeout check 2s");
+                // For the answer of an agent that may be slow; a lost host fails the connection within one interval.
+                "timeout check %dms"
+                        .formatted(Timings.of(situation.config().settings())
+                                .tolerance()
+                                .toMillis()));
         statistics();
         services(situation).forEach(this::service);
         return String.join("\n", lines) + "\n";

@@ -24,6 +24,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -89,6 +90,7 @@ public final class EventTags {
             case FailoverStarted e -> FAILOVER;
             case PromotionStarted e -> FAILOVER;
             case FailoverCompleted e -> FAILOVER;
+            case LeaderPromoted e -> FAILOVER;
             case FailoverAbandoned e -> FAILOVER;
             case SwitchoverStarted e -> SWITCHOVER;
             case SwitchoverPrepared e -> SWITCHOVER;

@@ -26,6 +26,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -76,6 +77,7 @@ public final class EventManifests {
         name(RevocationStarted.class, "revocation-started", 1);
         name(RevocationAbandoned.class, "revocation-abandoned", 1);
         name(FailoverStarted.class, "failover-started", 1);
+        name(LeaderPromoted.class, "leader-promoted", 1);
         name(FailoverCompleted.class, "failover-completed", 1);
         name(FailoverAbandoned.class, "failover-abandoned", 1);
         name(StandbySetChosen.class, "standby-set-chosen", 1);

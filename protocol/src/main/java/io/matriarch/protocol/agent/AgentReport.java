@@ -25,6 +25,8 @@ import java.util.Optional;
  * @param troubles what is wrong with the programs around it, for people
  * @param appeal as a leader that cannot renew its lease, what it asks the other members; as one of them, what it has consented to
  * @param archive its repository of backups, once it was looked at
+ * @param probe on a synchronous standby that receives nothing, whether the primary's host answers
+ * @param awaitsFirstWrite on a primary, its epoch as long as no heartbeat write has been acknowledged in it
  */
 public record AgentReport(
         long sequence,
@@ -40,11 +42,69 @@ public record AgentReport(
         Optional<Ailment> ailment,
         List<String> troubles,
         Optional<Appeal> appeal,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveReport> archive) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveReport> archive,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostProbe> probe,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite) {
 
     public AgentReport {
         outcomes = List.copyOf(outcomes);
         troubles = List.copyOf(troubles);
+    }
+
+    /** Without a probe, and not waiting for a first write. */
+    public AgentReport(
+            long sequence,
+            InstanceId instance,
+            Epoch accepted,
+            PostgresReport postgres,
+            Optional<Epoch> heldEpoch,
+            Duration authority,
+            Optional<Activity> activity,
+            List<Outcome> outcomes,
+            Optional<String> obstacle,
+            Optional<Epoch> pledged,
+            Optional<Ailment> ailment,
+            List<String> troubles,
+            Optional<Appeal> appeal,
+            Optional<ArchiveReport> archive) {
+        this(
+                sequence,
+                instance,
+                accepted,
+                postgres,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** The same report with another observation of the server. */
+    public AgentReport with(PostgresReport server) {
+        return new AgentReport(
+                sequence,
+                instance,
+                accepted,
+                server,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                probe,
+                awaitsFirstWrite);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -68,7 +128,11 @@ public record AgentReport(
         /** A standby that could not take the leader key. */
         OUT_OF_REACH_OF_ETCD("does not reach etcd, and so could not lead"),
         /** Its lease has run out, and others vouch for it. */
-        WITHOUT_ETCD("goes on without etcd: the others confirm that nobody else leads");
+        WITHOUT_ETCD("goes on without etcd: the others confirm that nobody else leads"),
+        /** An asynchronous primary nears {@code pg_rpo} and cannot record that in etcd. */
+        COMMITS_HELD("commits wait for a standby: replication lag nears pg_rpo, and etcd does not answer"),
+        /** An asynchronous primary has recorded in etcd that its standbys may lack more than {@code pg_rpo}. */
+        LAG_ON_RECORD("no promotable standby is safely within pg_rpo: automatic failover would be refused");
 
         private final String words;
 
@@ -168,6 +232,8 @@ public record AgentReport(
                 && troubles.equals(other.troubles)
                 && appeal.equals(other.appeal)
                 && archive.equals(other.archive)
+                && probe.equals(other.probe)
+                && awaitsFirstWrite.equals(other.awaitsFirstWrite)
                 && postgres.saysTheSameAs(other.postgres);
     }
 

@@ -13,9 +13,9 @@ public final class StandbyName {
 
     private StandbyName() {}
 
-    /** @param epoch absent in durability mode async */
+    /** @param epoch absent, or {@link Epoch#NONE}, in durability mode async */
     public static String of(InstanceId standby, Optional<Epoch> epoch) {
-        return epoch.map(e -> standby + "@" + e).orElseGet(standby::value);
+        return epoch.filter(Epoch.NONE::isBefore).map(e -> standby + "@" + e).orElseGet(standby::value);
     }
 
     /** Whether it is the name of that instance, in whatever epoch. */

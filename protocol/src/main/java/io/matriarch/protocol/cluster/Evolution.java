@@ -24,6 +24,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -106,8 +107,17 @@ final class Evolution {
                                 e.at()));
             case RevocationAbandoned e -> onRevocationAbandoned(state, e);
             case FailoverStarted e -> onFailoverStarted(state, e);
-            case FailoverCompleted e -> lead(afterRestore(state, e), e.epoch(), e.leader(), e.timeline(), e.at());
-            case FailoverAbandoned e -> onFailoverAbandoned(state, e);
+            case LeaderPromoted e ->
+                lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at())
+                        .but()
+                        .unfinished(state.change())
+                        .build();
+            case FailoverCompleted e ->
+                isUnfinished(state, e.operation())
+                        ? finish(state)
+                        : lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at());
+            case FailoverAbandoned e ->
+                isUnfinished(state, e.operation()) ? finish(state) : onFailoverAbandoned(state, e);
             case StandbySetChosen e -> state.but().standbys(e.standbys()).build();
             case SwitchoverStarted e ->
                 begin(
@@ -236,6 +246,17 @@ final class Evolution {
                 .orElse(state);
     }
 
+    private static boolean isUnfinished(ClusterState state, OperationId failover) {
+        return state.leader()
+                .flatMap(Leadership::unfinished)
+                .filter(isOperation(failover))
+                .isPresent();
+    }
+
+    private static ClusterState finish(ClusterState state) {
+        return state.but().unfinished(Optional.empty()).build();
+    }
+
     private static ClusterState onFailoverAbandoned(ClusterState state, FailoverAbandoned e) {
         return state.change().filter(isOperation(e.operation())).isPresent()
                 ? state.but().endChange().triedInVain(e.candidate()).build()
@@ -296,16 +317,14 @@ final class Evolution {
     }
 
     /** Nobody else has the data that was restored: they are no candidates before they have come to it. */
-    private static ClusterState afterRestore(ClusterState state, FailoverCompleted e) {
+    private static ClusterState afterRestore(ClusterState state, Instant at) {
         var restored = state.change()
                 .filter(change -> change instanceof LeadershipChange.Failover failover
                         && failover.restored().isPresent())
                 .isPresent();
         var next = state.but();
         if (restored) {
-            state.instances()
-                    .keySet()
-                    .forEach(id -> next.with(id, instance -> instance.become(Membership.LOST, e.at())));
+            state.instances().keySet().forEach(id -> next.with(id, instance -> instance.become(Membership.LOST, at)));
         }
         return next.build();
     }

@@ -13,10 +13,22 @@ import java.util.Optional;
  *
  * @param begins what WAL it had when it took over: up to there, at least, it is the same as that of the leader before; absent when nobody
  *     knows
+ * @param unfinished the failover that promoted it, until a write has been acknowledged
  */
 public record Leadership(
         InstanceId instance,
         Epoch epoch,
         Timeline timeline,
         Instant since,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> begins) {}
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> begins,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LeadershipChange> unfinished) {
+
+    /** Whose failover, if there was one, is complete. */
+    public Leadership(InstanceId instance, Epoch epoch, Timeline timeline, Instant since, Optional<Lsn> begins) {
+        this(instance, epoch, timeline, since, begins, Optional.empty());
+    }
+
+    Leadership withUnfinished(Optional<LeadershipChange> failover) {
+        return new Leadership(instance, epoch, timeline, since, begins, failover);
+    }
+}

@@ -112,8 +112,13 @@ final class StateBuilder {
     }
 
     StateBuilder leadsOn(Optional<Timeline> timeline) {
-        leader = leader.map(
-                l -> new Leadership(l.instance(), l.epoch(), timeline.orElse(l.timeline()), l.since(), l.begins()));
+        leader = leader.map(l -> new Leadership(
+                l.instance(), l.epoch(), timeline.orElse(l.timeline()), l.since(), l.begins(), l.unfinished()));
+        return this;
+    }
+
+    StateBuilder unfinished(Optional<LeadershipChange> failover) {
+        leader = leader.map(l -> l.withUnfinished(failover));
         return this;
     }
 

@@ -24,6 +24,7 @@ public sealed interface ClusterEvent
                 RevocationStarted,
                 RevocationAbandoned,
                 FailoverStarted,
+                LeaderPromoted,
                 FailoverCompleted,
                 FailoverAbandoned,
                 StandbySetChosen,

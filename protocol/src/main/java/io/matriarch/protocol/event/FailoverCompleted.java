@@ -8,7 +8,7 @@ import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
 import java.util.List;
 
-/** The new leader accepts writes. */
+/** The new leader has acknowledged a write; that of a standby cluster holds the leader key. */
 public record FailoverCompleted(
         OperationId operation,
         Epoch epoch,

@@ -5,6 +5,7 @@ import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param shared what WAL it has from the old leader, where that is certain
  * @param affirmedAt the revision of etcd's store at which the old leader had last said that it leads on, as far as that was known: when it has
  *     said so again, the choice was made by what is over
+ * @param possibleLoss absent for a restore, in a standby cluster, and where a primary is only confirmed in a new epoch
  */
 public record FailoverStarted(
         OperationId operation,
@@ -39,12 +41,70 @@ public record FailoverStarted(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restored,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> affirmedAt,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PossibleLoss> possibleLoss,
         Instant at)
         implements ClusterEvent {
 
     public FailoverStarted {
         evidence = List.copyOf(evidence);
         candidates = List.copyOf(candidates);
+    }
+
+    /** Without a statement of the possible loss. */
+    public FailoverStarted(
+            OperationId operation,
+            Epoch epoch,
+            Optional<InstanceId> from,
+            InstanceId to,
+            String reason,
+            Instant failedAt,
+            Instant suspectedAt,
+            List<Evidence> evidence,
+            List<CandidateVerdict> candidates,
+            Optional<StandbySet> standbys,
+            Optional<Long> revokedAt,
+            Optional<Restoration> restored,
+            Optional<SharedWal> shared,
+            Optional<Long> affirmedAt,
+            Instant at) {
+        this(
+                operation,
+                epoch,
+                from,
+                to,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                candidates,
+                standbys,
+                revokedAt,
+                restored,
+                shared,
+                affirmedAt,
+                Optional.empty(),
+                at);
+    }
+
+    /** The same with a statement of the possible loss. */
+    public FailoverStarted losing(PossibleLoss loss) {
+        return new FailoverStarted(
+                operation,
+                epoch,
+                from,
+                to,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                candidates,
+                standbys,
+                revokedAt,
+                restored,
+                shared,
+                affirmedAt,
+                Optional.of(loss),
+                at);
     }
 
     /** With the data that it has. */
@@ -108,6 +168,7 @@ public record FailoverStarted(
                 restored,
                 shared,
                 affirmedAt,
+                possibleLoss,
                 at);
     }
 
@@ -127,6 +188,7 @@ public record FailoverStarted(
                 restored,
                 wal,
                 revision,
+                possibleLoss,
                 at);
     }
 

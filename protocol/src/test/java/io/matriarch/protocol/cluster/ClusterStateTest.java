@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -113,7 +114,13 @@ class ClusterStateTest {
     @Property
     void hasAJoinedLeaderAndNoChangeAfterAFailoverIsCompleted(
             @ForAll("histories") List<ClusterEvent> history, @ForAll("completedFailovers") FailoverCompleted last) {
-        var state = fold(history).evolve(last);
+        var before = fold(history);
+        // After a promotion the event only ends the operation.
+        Assume.that(before.leader()
+                .flatMap(Leadership::unfinished)
+                .filter(failover -> failover.operation().equals(last.operation()))
+                .isEmpty());
+        var state = before.evolve(last);
 
         assertThat(state.isLedBy(last.leader())).isTrue();
         assertThat(state.change()).isEmpty();

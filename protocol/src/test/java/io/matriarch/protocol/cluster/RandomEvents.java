@@ -24,6 +24,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -213,6 +214,7 @@ final class RandomEvents {
                         new UpstreamSpec(new NodeAddress("10.9.9.9"), 5432),
                         "no upstream any more",
                         d.at());
+            case 38 -> new LeaderPromoted(d.operationId(), d.epochOf(), d.id(), d.timeline(), d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

@@ -3,6 +3,7 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -69,7 +70,7 @@ final class ChangesAreTimedRight implements Checker {
         if (event instanceof LeaderSuspected suspected) {
             suspicion = Optional.of(suspected);
             judge(atNanos, writer, suspected);
-        } else if (event instanceof LeaderRecovered) {
+        } else if (event instanceof LeaderRecovered || event instanceof LeaderPromoted) {
             suspicion = Optional.empty();
         } else if (event instanceof RevocationStarted e) {
             decided(atNanos, e.operation(), List.of(e.failedAt(), e.suspectedAt()), e.at());

@@ -22,6 +22,7 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.PromotionStarted;
@@ -58,6 +59,8 @@ final class Chronicle {
 
     /** The change of leader under way. */
     private Optional<OperationId> change = Optional.empty();
+
+    private Optional<OperationId> promoted = Optional.empty();
 
     /** What WAL the leader had of the last one's; and what whoever shall lead next has of its. */
     private Optional<Lsn> begins = Optional.empty();
@@ -123,7 +126,12 @@ final class Chronicle {
                 trust();
             }
             case BootstrapCompleted e -> lead(e.leader(), e.epoch(), e.timeline());
-            case FailoverCompleted e -> lead(e.leader(), e.epoch(), e.timeline());
+            case LeaderPromoted e -> {
+                promoted = Optional.of(e.operation());
+                lead(e.leader(), e.epoch(), e.timeline());
+            }
+            case FailoverCompleted e
+            when !promoted.equals(Optional.of(e.operation())) -> lead(e.leader(), e.epoch(), e.timeline());
             case SwitchoverCompleted e -> {
                 counted = quorum ? withTheOldLeader(e.leader()) : counted;
                 lead(e.leader(), e.epoch(), e.timeline());

@@ -8,6 +8,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverRefused;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -88,6 +89,7 @@ final class EventsSayWhatIsSo implements Checker {
             case FailoverAbandoned e -> ofFailure(atNanos, writer, e);
             case StandbySetChosen e -> ofStandbys(e);
             case BootstrapCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
+            case LeaderPromoted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             case FailoverCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             case SwitchoverCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             default -> Optional.empty();

@@ -5,6 +5,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
@@ -64,6 +65,7 @@ final class FailoversAreGivenUp implements Checker {
                 sinceNanos = atNanos;
                 underWay = started;
             } else if (persisted.event() instanceof FailoverAbandoned
+                    || persisted.event() instanceof LeaderPromoted
                     || persisted.event() instanceof FailoverCompleted) {
                 candidate = null;
                 underWay = null;

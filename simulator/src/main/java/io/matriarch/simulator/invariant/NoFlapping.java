@@ -3,9 +3,11 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.DataReplaced;
 import io.matriarch.simulator.history.Happening.EventPersisted;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -29,6 +32,7 @@ final class NoFlapping implements Checker {
 
     private final Scene scene;
     private final Verdicts verdicts;
+    private Optional<OperationId> promoted = Optional.empty();
     private final List<Reign> reigns = new ArrayList<>();
     private final Map<InstanceId, Integer> ends = new TreeMap<>();
     private final Map<InstanceId, Integer> replacements = new TreeMap<>();
@@ -58,7 +62,10 @@ final class NoFlapping implements Checker {
             explained = e.reason().isPresent();
         } else if (event instanceof FailoverStarted) {
             explained = false;
-        } else if (event instanceof FailoverCompleted e) {
+        } else if (event instanceof LeaderPromoted e) {
+            promoted = Optional.of(e.operation());
+            lead(atNanos, e.leader());
+        } else if (event instanceof FailoverCompleted e && !promoted.equals(Optional.of(e.operation()))) {
             lead(atNanos, e.leader());
         } else if (event instanceof SwitchoverCompleted e) {
             lead(atNanos, e.leader());

@@ -12,6 +12,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -191,6 +192,8 @@ final class ReplayIsLiveState implements Checker {
             decided(switchovers.getOrDefault(e.operation(), Epoch.NONE))
                     .ifPresent(d -> d.stoppedAt = Optional.of(e.endOfWal()));
         } else if (event instanceof BootstrapCompleted e) {
+            decided(e.epoch()).ifPresent(d -> d.completed = true);
+        } else if (event instanceof LeaderPromoted e) {
             decided(e.epoch()).ifPresent(d -> d.completed = true);
         } else if (event instanceof FailoverCompleted e) {
             decided(e.epoch()).ifPresent(d -> d.completed = true);

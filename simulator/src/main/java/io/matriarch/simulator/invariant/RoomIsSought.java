@@ -3,6 +3,7 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
@@ -45,6 +46,7 @@ final class RoomIsSought implements Checker {
             if (persisted.event() instanceof SwitchoverStarted started) {
                 onHandover(atNanos, started);
             } else if (persisted.event() instanceof BootstrapCompleted
+                    || persisted.event() instanceof LeaderPromoted
                     || persisted.event() instanceof FailoverCompleted
                     || persisted.event() instanceof SwitchoverCompleted) {
                 leadsSinceNanos = atNanos;

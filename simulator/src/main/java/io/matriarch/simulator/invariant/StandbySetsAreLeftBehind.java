@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StandbySetsAreLeftBehind implements Checker {
 
-    /** A standby that is gone keeps its process at the leader for half of that. */
-    private static final long SOON_NANOS = Duration.ofSeconds(10).toNanos();
+    /** 5 s more than wal_sender_timeout, for which a standby that is gone keeps its WAL sender. */
+    private static final long SOON_NANOS = Duration.ofSeconds(17).toNanos();
 
     /** Until another orchestrator has taken over and has heard everybody. */
     private static final long TAKEOVER_NANOS = Duration.ofSeconds(30).toNanos();

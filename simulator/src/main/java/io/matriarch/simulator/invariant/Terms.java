@@ -17,7 +17,11 @@ final class Terms {
     static Timings of(Bounds bounds) {
         // The lease may have to be waited for twice, and a third of the time is left for all else.
         var ttl = Math.max(3.0, Math.floor(bounds.rto().toMillis() / 3_000.0));
-        var silence = bounds.isQuorum() ? 1.0 : within(1, ttl / 5, 3);
+        var silence = bounds.isQuorum()
+                ? within(1, Math.floor(bounds.rto().toMillis() / 30.0) / 1_000, 5)
+                : within(1, ttl / 5, 3);
+        // What is left of pg_rto beside a promotion, and in async mode a lease.
+        var stall = bounds.rto().toMillis() / 1_000.0 - within(3, ttl, 15) - (bounds.isQuorum() ? 0 : ttl);
         return new Timings(
                 new LeaseTimings(seconds(ttl), seconds(within(0.2, ttl / 10, 2)), seconds(within(0.6, ttl / 5, 3))),
                 seconds(silence),
@@ -25,7 +29,8 @@ final class Terms {
                 seconds(bounds.isQuorum() ? 0.5 : 1.5),
                 seconds(within(3, ttl, 15)),
                 seconds(within(6, 2 * ttl, 60)),
-                seconds(within(5, ttl, 15)));
+                seconds(within(5, ttl, 15)),
+                seconds(stall));
     }
 
     /** The same in durability mode async. */

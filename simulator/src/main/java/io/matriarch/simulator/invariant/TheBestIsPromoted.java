@@ -11,6 +11,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -206,12 +207,16 @@ final class TheBestIsPromoted implements Checker {
     /** As the journal tells it, and not as production code reads it. */
     private void remember(ClusterEvent event) {
         if (event instanceof FailoverAbandoned abandoned) {
-            if (scene.journal().flatMap(ClusterState::suspicion).isPresent()) {
+            if (scene.journal()
+                    .filter(state -> state.change().isPresent())
+                    .flatMap(ClusterState::suspicion)
+                    .isPresent()) {
                 tried.remove(abandoned.candidate());
                 tried.add(abandoned.candidate());
             }
         } else if (event instanceof LeaderSuspected
                 || event instanceof LeaderRecovered
+                || event instanceof LeaderPromoted
                 || event instanceof FailoverCompleted
                 || event instanceof SwitchoverCompleted) {
             tried.clear();

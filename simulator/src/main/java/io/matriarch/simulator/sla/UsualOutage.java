@@ -24,9 +24,11 @@ public enum UsualOutage {
     /** Nobody hears the leader: its lease has to run out. */
     LEASE(13_000, 3_000),
     /** The leader's agent lives, and its server does not come to itself. */
-    HANGING(18_500, 3_000),
-    /** One side cannot hear the other, or commits stand still: who is right is known late, and clients may just be asking the wrong one. */
-    HALF_ALIVE(21_500, 3_800);
+    HANGING(18_500, 24_500),
+    /** Commits do not reach the leader's disk: it counts as slow at first, and cannot end when it is killed. */
+    DISK_STALLED(24_500, 24_500),
+    /** One side cannot hear the other: who is right is known late, and clients may just be asking the wrong one. */
+    HALF_ALIVE(21_500, 10_000);
 
     private final Duration async;
     private final Duration quorum;
@@ -55,10 +57,10 @@ public enum UsualOutage {
             case CUT_FROM_PEERS -> Optional.of(WITHOUT_STANDBYS);
             case VOLUME_SWAPPED -> Optional.of(WITHOUT_DATA);
             case HOST_CRASHED, POWER_LOST, DATA_LOST -> Optional.of(HOST_GONE);
-            case NODE_CUT_OFF, KILLED_UNDER_LOAD, MACHINE_STALLED, CONNECTIONS_EXHAUSTED, AGENT_BROKEN ->
-                Optional.of(LEASE);
-            case POSTMASTER_HUNG -> Optional.of(HANGING);
-            case FSYNC_STALLED, NODE_HALF_CUT_OFF -> Optional.of(HALF_ALIVE);
+            case NODE_CUT_OFF, KILLED_UNDER_LOAD, MACHINE_STALLED, AGENT_BROKEN -> Optional.of(LEASE);
+            case POSTMASTER_HUNG, CONNECTIONS_EXHAUSTED -> Optional.of(HANGING);
+            case FSYNC_STALLED -> Optional.of(DISK_STALLED);
+            case NODE_HALF_CUT_OFF -> Optional.of(HALF_ALIVE);
             case CUT_FROM_CLIENTS, NETWORK_LOSSY, NETWORK_SLOW, LOGINS_BROKEN -> Optional.empty();
             case REPLICATION_BROKEN,
                     WAL_REMOVED,

@@ -5,6 +5,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
@@ -37,7 +38,8 @@ final class Moments {
         return switch (event) {
             case RevocationStarted _, FailoverStarted _, SwitchoverPrepared _ -> Optional.of(Moment.DECIDED);
             case SwitchoverLeaderStopped _ -> Optional.of(Moment.HANDED_OVER);
-            case BootstrapCompleted _, FailoverCompleted _, SwitchoverCompleted _ -> Optional.of(Moment.COMPLETED);
+            case BootstrapCompleted _, LeaderPromoted _, FailoverCompleted _, SwitchoverCompleted _ ->
+                Optional.of(Moment.COMPLETED);
             case RevocationAbandoned _, FailoverAbandoned _, SwitchoverAbandoned _ -> Optional.of(Moment.ABANDONED);
             default -> Optional.empty();
         };

@@ -21,7 +21,7 @@ class StandbySetsAreLeftBehindTest {
 
     @Test
     void noticesAFormerSetThatStaysOnRecordThoughTheNextIsThere() {
-        onTheWayToB().streams(B, A, "pg-test-2@1").at(25).pledges(C, 1).violates(RULE, "still has to ask", "pg-test-3");
+        onTheWayToB().streams(B, A, "pg-test-2@1").at(32).pledges(C, 1).violates(RULE, "still has to ask", "pg-test-3");
     }
 
     @Test
@@ -30,15 +30,15 @@ class StandbySetsAreLeftBehindTest {
                 .streams(B, A, "pg-test-2@1")
                 .at(13)
                 .happens(recorded(TOWARDS_B.arrived()))
-                .at(25)
+                .at(32)
                 .pledges(C, 1)
                 .keeps(RULE);
     }
 
     @Test
     void waitsForThoseOfTheNextSet() {
-        onTheWayToB().at(25).pledges(C, 1).keeps(RULE);
-        onTheWayToB().streams(B, A, "pg-test-2@0").at(25).pledges(C, 1).keeps(RULE);
+        onTheWayToB().at(32).pledges(C, 1).keeps(RULE);
+        onTheWayToB().streams(B, A, "pg-test-2@0").at(32).pledges(C, 1).keeps(RULE);
     }
 
     @Test
@@ -46,7 +46,7 @@ class StandbySetsAreLeftBehindTest {
         onTheWayToB()
                 .streams(B, A, "pg-test-2@1")
                 .streams(C, A, "pg-test-3@1")
-                .at(25)
+                .at(32)
                 .pledges(C, 1)
                 .keeps(RULE);
     }
@@ -56,14 +56,14 @@ class StandbySetsAreLeftBehindTest {
         onTheWayToB()
                 .begins(new Fault.CutFromEtcd(Target.LEADER), A)
                 .streams(B, A, "pg-test-2@1")
-                .at(25)
+                .at(32)
                 .pledges(C, 1)
                 .keeps(RULE);
     }
 
     @Test
     void noticesAStandbyThatIsGoneAndStaysInTheSet() {
-        withoutC().at(25).pledges(B, 1).violates(RULE, "pg-test-3 has not streamed", "still has to ask it");
+        withoutC().at(32).pledges(B, 1).violates(RULE, "pg-test-3 has not streamed", "still has to ask it");
     }
 
     @Test
@@ -71,7 +71,7 @@ class StandbySetsAreLeftBehindTest {
         withoutC()
                 .at(13)
                 .happens(recorded(StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(B)))))
-                .at(25)
+                .at(32)
                 .pledges(B, 1)
                 .keeps(RULE);
     }
@@ -80,17 +80,17 @@ class StandbySetsAreLeftBehindTest {
     void theLastOneStaysInTheSet() {
         withoutC()
                 .happens(new Happening.StreamingEnded(B, "the host crashed"))
-                .at(25)
+                .at(32)
                 .pledges(B, 1)
                 .keeps(RULE);
     }
 
     @Test
     void nobodyLeavesTheSetWhileNobodyCanSaySo() {
-        withoutC().begins(new Fault.EtcdFrozen(), A).at(25).pledges(B, 1).keeps(RULE);
+        withoutC().begins(new Fault.EtcdFrozen(), A).at(32).pledges(B, 1).keeps(RULE);
         withoutC()
                 .begins(new Fault.CutFromOrchestrators(Target.STANDBY), B)
-                .at(25)
+                .at(32)
                 .pledges(B, 1)
                 .keeps(RULE);
     }

@@ -69,7 +69,7 @@ class StandbyClusterTest {
     @Test
     void followsItsUpstreamAgainWhenThatIsBack() {
         var gone = new PlannedFault(Duration.ofSeconds(3), Duration.ofSeconds(20), new Fault.UpstreamCrashed());
-        var away = new PlannedFault(Duration.ofSeconds(30), Duration.ofSeconds(10), new Fault.UpstreamCutOff());
+        var away = new PlannedFault(Duration.ofSeconds(30), Duration.ofSeconds(15), new Fault.UpstreamCutOff());
         assertThat(run(gone, away).violations()).isEmpty();
         assertThat(happenings)
                 .filteredOn(happening -> happening instanceof Happening.StreamingBegan began

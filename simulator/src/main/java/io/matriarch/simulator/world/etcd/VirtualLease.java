@@ -43,6 +43,11 @@ public final class VirtualLease {
                         protocol.acquire(epoch, claim, timings.ttl()),
                         end,
                         acquisition -> done.accept(new LeaseAnswer.Acquired(acquisition)));
+            case LeaseCall.RecordLag(var handle, var ahead) ->
+                go(
+                        protocol.recordLag(handle, ahead),
+                        end,
+                        confirmed -> done.accept(new LeaseAnswer.LagRecorded(confirmed)));
             case LeaseCall.Resume(var handle) ->
                 go(protocol.renew(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
             case LeaseCall.Renew(var handle) ->

@@ -101,7 +101,11 @@ final class Proof {
                 lose(now);
                 vouch = new Vouch(Epoch.NONE, now);
             }
-            case LeaseAnswer.Acquired _, LeaseAnswer.Renewed _, LeaseAnswer.Released _, LeaseAnswer.Recorded _ -> {}
+            case LeaseAnswer.Acquired _,
+                    LeaseAnswer.Renewed _,
+                    LeaseAnswer.Released _,
+                    LeaseAnswer.LagRecorded _,
+                    LeaseAnswer.Recorded _ -> {}
         }
     }
 

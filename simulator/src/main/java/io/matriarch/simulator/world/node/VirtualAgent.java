@@ -18,6 +18,7 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.world.etcd.VirtualLease;
@@ -367,6 +368,12 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                 count.ifPresent(by -> proof.orElseThrow().counts(id, by.epoch()));
                 host.postgres().commit(count, outcome -> put(new Input.Sung(id, sent, outcome)));
             }
+            case Action.Probe(var id, var address, var port, var patience) ->
+                host.postgres()
+                        .probe(
+                                address,
+                                patience,
+                                result -> put(new Input.Probed(id, Optional.of(new HostProbe(address, result)))));
             // No cluster of this world declares backups, and an agent asks for none by itself.
             case Action.LookAtArchive _, Action.Backup _, Action.Restore _ ->
                 throw new IllegalStateException("a backup: " + action);

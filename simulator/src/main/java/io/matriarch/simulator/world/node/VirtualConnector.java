@@ -1,7 +1,9 @@
 package io.matriarch.simulator.world.node;
 
+import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.simulator.calibration.Calibration;
@@ -11,6 +13,7 @@ import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.postgres.Handshake;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +53,22 @@ public final class VirtualConnector implements NodeConnector {
 
     @Override
     public Link open(NodeProfile profile, Consumer<LinkEvent> listener) {
-        var link = new VirtualLink(this, way, profile, listener);
+        return reopen(profile, Timings.of(profile.settings()).tolerance(), listener);
+    }
+
+    @Override
+    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
+        var server = nodes.apply(profile.address()).map(Node::postgres);
+        Handshake.attempt(way.time(), way.network(), way.orchestrator(), server, patience, result -> {
+            if (!gone) {
+                listener.accept(result != HostProbe.Result.NO_ANSWER);
+            }
+        });
+    }
+
+    @Override
+    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+        var link = new VirtualLink(this, way, profile, way.time().nowNanos() + patience.toNanos(), listener);
         if (!gone) {
             way.history().note(new Happening.LinkSought(way.orchestrator().name(), profile.instance()));
             links.removeIf(VirtualLink::isOver);

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class VirtualLink implements Link, Dial.Caller {
 
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration HELLO_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration HELLO_PATIENCE = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final long START_POLL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -134,13 +134,20 @@ final class VirtualLink implements Link, Dial.Caller {
     private final VirtualConnector connector;
     private final Way way;
     private final NodeProfile profile;
+    private final long stoppedAgentUntilNanos;
     private final Consumer<LinkEvent> listener;
     private Optional<Session> session = Optional.empty();
     private Optional<Greeting> greeting = Optional.empty();
     private boolean attached;
     private boolean over;
 
-    VirtualLink(VirtualConnector connector, Way way, NodeProfile profile, Consumer<LinkEvent> listener) {
+    VirtualLink(
+            VirtualConnector connector,
+            Way way,
+            NodeProfile profile,
+            long stoppedAgentUntilNanos,
+            Consumer<LinkEvent> listener) {
+        this.stoppedAgentUntilNanos = stoppedAgentUntilNanos;
         this.connector = connector;
         this.way = way;
         this.profile = profile;
@@ -222,11 +229,13 @@ final class VirtualLink implements Link, Dial.Caller {
         }
         var processId = running.get().processId();
         if (running.get().isFrozen()) {
-            replace(processId, "a signal has stopped it");
+            var left = Duration.ofNanos(
+                    Math.max(POLL.toNanos(), stoppedAgentUntilNanos - way.time().nowNanos()));
+            greet(left, left, _ -> replace(processId, "a signal has stopped it"));
             return;
         }
-        var age = node.agentAge();
-        var patience = age.compareTo(START_PATIENCE) < 0 ? START_PATIENCE.minus(age) : HELLO_PATIENCE;
+        var starting = START_PATIENCE.minus(node.agentAge());
+        var patience = starting.compareTo(HELLO_PATIENCE) > 0 ? starting : HELLO_PATIENCE;
         greet(patience, patience, why -> replace(processId, why));
     }
 

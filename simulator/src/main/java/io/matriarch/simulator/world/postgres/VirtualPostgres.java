@@ -6,6 +6,7 @@ import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -55,6 +56,7 @@ public final class VirtualPostgres {
     private final Counting counting;
     private final Copies copies;
     private final Sight sight;
+    private final Peers peers;
 
     public VirtualPostgres(
             InstanceId self,
@@ -67,6 +69,7 @@ public final class VirtualPostgres {
             History history) {
         this.self = self;
         this.address = address;
+        this.peers = peers;
         checkpoints = chance.of("checkpoints " + self);
         machine = new Machine(self, time, chance.of("postgres " + self), calibration, network, history);
         server = new Server(machine, disk, peers);
@@ -127,6 +130,11 @@ public final class VirtualPostgres {
             // No cluster of this world has backups.
             case ServerWork.TakeRestored _ -> throw new IllegalStateException("a restore: " + work);
         }
+    }
+
+    /** A TCP handshake from this host with the server at {@code target}. */
+    public void probe(NodeAddress target, Duration patience, Consumer<HostProbe.Result> done) {
+        Handshake.attempt(machine.time, machine.network, machine.place, peers.at(target), patience, done);
     }
 
     /** Mostly nothing: a leader that is about to hand over may have been written to for long, and has all that to write first. */

@@ -105,18 +105,21 @@ class VirtualConnectorTest {
     }
 
     @Test
-    void replacesAnAgentThatIsFrozen() {
+    void replacesAnAgentThatStaysFrozen() {
         world.leading().close();
         world.node.freezeAgent(true);
         world.runs(Duration.ofSeconds(1));
         world.heard.clear();
-        world.attached();
+
+        world.open();
+        world.runs(Duration.ofSeconds(6));
+        assertThat(world.events()).isEmpty();
+        world.runs(Duration.ofSeconds(5));
 
         assertThat(world.events().getFirst())
                 .isEqualTo(new LinkEvent.Progress("replacing the agent, process 1: a signal has stopped it"));
         assertThat(world.isAttached()).isTrue();
         assertThat(world.all(Happening.AgentStarted.class)).hasSize(2);
-        assertThat(world.postgres.isWritable()).isTrue();
     }
 
     @Test

@@ -82,8 +82,7 @@ class ReplicationTest {
         herd.server(1).stall(false);
         herd.server(2).hostBooted();
         herd.done(2, new ServerWork.StartStandby(Herd.upstream(1)));
-
-        herd.pass(Duration.ofSeconds(8));
+        herd.pass(Duration.ofSeconds(15));
         assertThat(herd.server(2).isStreamingFrom(Herd.instance(1))).isTrue();
     }
 
@@ -95,7 +94,7 @@ class ReplicationTest {
         herd.kill(1);
         herd.pass(Duration.ofSeconds(1));
         herd.server(2).stall(false);
-        herd.pass(Duration.ofSeconds(8));
+        herd.pass(Duration.ofSeconds(15));
         assertThat(herd.server(2).upstream()).isEmpty();
 
         herd.network.heal();
@@ -108,7 +107,7 @@ class ReplicationTest {
     void aStandbyThatIsCutOffGivesUpAndComesBack() {
         var herd = Herd.streaming(2);
         herd.cutOff(2);
-        herd.pass(Duration.ofSeconds(8));
+        herd.pass(Duration.ofSeconds(15));
 
         assertThat(herd.server(2).upstream()).isEmpty();
         assertThat(herd.look(1).standbys()).isEmpty();
@@ -125,7 +124,7 @@ class ReplicationTest {
         for (var second = 0; second < 40; second++) {
             herd.pass(Duration.ofMillis(997));
             assertThat(herd.look(2).upstream().orElseThrow().silence().orElseThrow())
-                    .isLessThan(Duration.ofMillis(2_600));
+                    .isLessThan(Duration.ofMillis(6_100));
         }
     }
 
@@ -133,13 +132,12 @@ class ReplicationTest {
     void aHungPrimaryFallsSilentAndIsGivenUp() {
         var herd = Herd.streaming(2);
         herd.server(1).hang(true);
-        herd.pass(Duration.ofMillis(2_900));
+        herd.pass(Duration.ofMillis(6_400));
 
         var upstream = herd.look(2).upstream().orElseThrow();
         assertThat(upstream.streaming()).isTrue();
-        assertThat(upstream.silence().orElseThrow()).isGreaterThan(Duration.ofMillis(2_600));
-
-        herd.pass(Duration.ofSeconds(3));
+        assertThat(upstream.silence().orElseThrow()).isGreaterThan(Duration.ofMillis(6_100));
+        herd.pass(Duration.ofSeconds(6));
         assertThat(herd.look(2).upstream().orElseThrow().streaming()).isFalse();
 
         herd.server(1).hang(false);
@@ -158,7 +156,7 @@ class ReplicationTest {
         other.server(1).hostCrashed(false);
         other.pass(Duration.ofSeconds(2));
         assertThat(other.server(2).upstream()).isPresent();
-        other.pass(Duration.ofSeconds(4));
+        other.pass(Duration.ofSeconds(11));
         assertThat(other.server(2).upstream()).isEmpty();
     }
 

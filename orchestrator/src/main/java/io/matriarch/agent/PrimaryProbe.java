@@ -1,0 +1,75 @@
+package io.matriarch.agent;
+
+import io.matriarch.protocol.agent.Assignment.Follow;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A synchronous standby that receives nothing tries a TCP handshake with its primary. Silence alone does not tell a lost host from a slow
+ * disk; the host's kernel does. Times are monotonic nanoseconds.
+ *
+ * @param underWay the id of the probe that has not ended
+ * @param last the result, until WAL is received again
+ */
+record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notBefore) {
+
+    private static final Duration SOONEST_LOOK = Duration.ofMillis(100);
+
+    static PrimaryProbe none(long now) {
+        return new PrimaryProbe(Optional.empty(), Optional.empty(), now);
+    }
+
+    static void pursue(Turn turn) {
+        var primary = primary(turn).filter(_ -> untilOverdue(turn).isEmpty());
+        if (primary.isEmpty()) {
+            turn.probe = none(turn.now);
+        } else if (turn.probe.underWay().isEmpty() && turn.isDue(turn.probe.notBefore())) {
+            var id = turn.nextId();
+            turn.probe = new PrimaryProbe(Optional.of(id), turn.probe.last(), turn.now);
+            turn.act(new Action.Probe(
+                    id,
+                    primary.get().leaderAddress(),
+                    primary.get().leaderPort(),
+                    turn.timings().probe()));
+        }
+    }
+
+    static void ended(Turn turn, Input.Probed probed) {
+        if (turn.probe.underWay().equals(Optional.of(probed.id()))) {
+            turn.probe = new PrimaryProbe(
+                    Optional.empty(), probed.result(), turn.in(turn.timings().probe()));
+        }
+    }
+
+    /** {@code usual}, or less if a heartbeat of the primary is overdue before that. */
+    static Duration lookWithin(Turn turn, Duration usual) {
+        return primary(turn)
+                .flatMap(_ -> untilOverdue(turn))
+                .map(left -> left.compareTo(SOONEST_LOOK) < 0 ? SOONEST_LOOK : left)
+                .filter(left -> left.compareTo(usual) < 0)
+                .orElse(usual);
+    }
+
+    private static Optional<Follow> primary(Turn turn) {
+        return turn.pledge.assignment().orElse(null) instanceof Follow follow
+                        && follow.leaderReady()
+                        && follow.nameEpoch().isPresent()
+                        && turn.server.isUp()
+                        && !turn.server.mayWrite()
+                ? Optional.of(follow)
+                : Optional.empty();
+    }
+
+    /** How long after the last observation the next message is overdue; empty when it is already, or the standby does not stream. */
+    private static Optional<Duration> untilOverdue(Turn turn) {
+        var overdue = Duration.ofMillis(turn.timings().standbySilence().toMillis() * 3 / 4);
+        return turn.server
+                .seen()
+                .upstream()
+                .filter(PostgresReport.Upstream::streaming)
+                .map(upstream -> overdue.minus(upstream.silence().orElse(Duration.ZERO)))
+                .filter(Duration::isPositive);
+    }
+}

@@ -1,0 +1,83 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverCompleted;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.evidence.PhaseDuration.Phase;
+import io.matriarch.protocol.id.Timeline;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A failover is complete only when the new primary has acknowledged a write. It is the leader from its promotion on, because a standby may
+ * have to be rewound to it before that write can be acknowledged.
+ */
+final class FirstWrite {
+
+    private FirstWrite() {}
+
+    /** The event for a candidate that has been promoted. */
+    static ClusterEvent promoted(
+            ClusterState state, Observations seen, LeadershipChange.Failover failover, Timeline timeline, Instant now) {
+        return state.isStandby() || isAcknowledged(seen, failover)
+                ? completed(failover, timeline, now)
+                : new LeaderPromoted(failover.operation(), failover.epoch(), failover.to(), timeline, now);
+    }
+
+    /** The end of the failover that promoted {@code leader}, once a write has been acknowledged. */
+    static Optional<ClusterEvent> completion(Leadership leader, Observations seen, Instant now) {
+        return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
+                        && isAcknowledged(seen, failover)
+                ? Optional.of(completed(failover, leader.timeline(), now))
+                : Optional.empty();
+    }
+
+    /** {@code events}, after the end of an unfinished failover if they begin another change of leader. */
+    static List<ClusterEvent> superseding(ClusterState state, List<ClusterEvent> events, Instant now) {
+        return state.leader()
+                .flatMap(Leadership::unfinished)
+                .filter(_ -> events.stream()
+                        .reduce(state, ClusterState::evolve, (_, last) -> last)
+                        .change()
+                        .isPresent())
+                .<ClusterEvent>map(failover -> new FailoverAbandoned(
+                        failover.operation(),
+                        failover.epoch(),
+                        failover.subject(),
+                        "it was promoted, and the next change of leader begins before an acknowledged write was reported",
+                        now))
+                .map(end -> Stream.concat(Stream.of(end), events.stream()).toList())
+                .orElse(events);
+    }
+
+    private static boolean isAcknowledged(Observations seen, LeadershipChange.Failover failover) {
+        return seen.node(failover.to())
+                .word()
+                .filter(AgentReport::servesWrites)
+                .filter(report -> report.heldEpoch().equals(Optional.of(failover.epoch())))
+                .filter(report -> report.awaitsFirstWrite().isEmpty()
+                        && report.postgres().timeline().isPresent())
+                .isPresent();
+    }
+
+    private static FailoverCompleted completed(LeadershipChange.Failover failover, Timeline timeline, Instant now) {
+        return new FailoverCompleted(
+                failover.operation(),
+                failover.epoch(),
+                failover.to(),
+                timeline,
+                List.of(
+                        ChangeProgress.phase(Phase.DETECT, failover.failedAt(), failover.suspectedAt()),
+                        ChangeProgress.phase(Phase.FENCE, failover.suspectedAt(), failover.startedAt()),
+                        ChangeProgress.phase(Phase.PROMOTE, failover.startedAt(), now)),
+                now);
+    }
+}

@@ -1,0 +1,74 @@
+package io.matriarch.failover;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import java.util.Optional;
+
+/**
+ * What a failover may lose. An asynchronous primary gets further ahead of its best promotable standby than {@code pg_rpo} only once it has
+ * recorded that in etcd (docs/rpo.md). So without that record, what it wrote unreported is within {@code pg_rpo} of that standby.
+ */
+public final class LossBound {
+
+    private LossBound() {}
+
+    /** Why a failover might lose more than {@code pg_rpo}, however near a candidate is to the WAL that was reported. */
+    public static Optional<String> objection(ClusterState state, Leadership leader, Observations seen) {
+        var endIsReported =
+                server(leader, seen).flatMap(PostgresReport::position).isPresent();
+        return isOnRecord(leader, seen) && !endIsReported && !state.isStandby() && !state.isQuorum()
+                ? Optional.of(
+                        "%s recorded in etcd that its standbys may lag by more than pg_rpo (%d bytes), and the end of its WAL is unknown; bring it back, or accept the loss with `matriarch failover %s --force`"
+                                .formatted(leader.instance(), state.settings().rpoBytes(), state.name()))
+                : Optional.empty();
+    }
+
+    /** {@code failover} with its possible loss, where it replaces a primary by a standby. */
+    public static FailoverStarted stated(ClusterState state, Observations seen, FailoverStarted failover) {
+        var lag = failover.candidates().stream()
+                .filter(verdict -> verdict.instance().equals(failover.to()))
+                .findFirst()
+                .flatMap(CandidateVerdict::lagBytes);
+        return state.leader()
+                .filter(leader -> !state.isStandby() && !leader.instance().equals(failover.to()))
+                .filter(_ -> !seen.isHeldBy(failover.to()))
+                .map(leader -> failover.losing(lag.map(bytes -> loss(state, leader, seen, failover.to(), bytes))
+                        .orElseGet(() -> new PossibleLoss(0, Optional.empty()))))
+                .orElse(failover);
+    }
+
+    private static PossibleLoss loss(
+            ClusterState state, Leadership leader, Observations seen, InstanceId candidate, long lagBytes) {
+        if (server(leader, seen)
+                .filter(PostgresReport::isStopped)
+                .flatMap(PostgresReport::position)
+                .isPresent()) {
+            return PossibleLoss.exactly(lagBytes);
+        }
+        if (state.isQuorum() || isOnRecord(leader, seen)) {
+            return new PossibleLoss(lagBytes, Optional.empty());
+        }
+        var has = seen.node(candidate).position().orElse(Lsn.ZERO);
+        var best = state.instances().keySet().stream()
+                .filter(id -> !id.equals(leader.instance()))
+                .flatMap(id -> seen.node(id).lastEnd().stream())
+                .reduce(has, Lsn::max);
+        var unreported = best.bytesAheadOf(has) + state.settings().rpoBytes();
+        return new PossibleLoss(lagBytes, Optional.of(Math.max(lagBytes, unreported)));
+    }
+
+    private static boolean isOnRecord(Leadership leader, Observations seen) {
+        return seen.key().ahead().filter(leader.instance().value()::equals).isPresent();
+    }
+
+    private static Optional<PostgresReport> server(Leadership leader, Observations seen) {
+        return seen.node(leader.instance()).word().map(AgentReport::postgres);
+    }
+}

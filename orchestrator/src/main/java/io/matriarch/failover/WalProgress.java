@@ -1,0 +1,52 @@
+package io.matriarch.failover;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.id.Lsn;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Whether a primary is slow or hung. As long as it flushes WAL, or a standby receives any, it is only slow. */
+public final class WalProgress {
+
+    /** The background writer and the checkpointer log less than this now and then, also while no client is served. */
+    private static final long LEAST_BYTES = 256;
+
+    private WalProgress() {}
+
+    /** Whether {@code end} shows work done since the previous observation, when the WAL ended at {@code before}. */
+    public static boolean isMade(Optional<Lsn> before, Lsn end) {
+        return before.filter(last -> end.isAtLeast(last) && end.bytesAheadOf(last) < LEAST_BYTES)
+                .isEmpty();
+    }
+
+    /** For how long there has been none, counted from when this orchestrator could have seen any. */
+    static Duration absentFor(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        var primary = seen.node(leader.instance());
+        // Its agent says that commits hang only when they have for that long.
+        var well = primary.report().filter(AgentReport::commitsHang).isPresent()
+                ? primary.lastWellAt().map(at -> at.minus(timings.tolerance()))
+                : primary.lastWellAt();
+        var moved = state.instances().keySet().stream().flatMap(id -> seen.node(id).changes().walAt().stream());
+        var last = Stream.of(moved, well.stream(), Stream.of(seen.startedAt(), leader.since()))
+                .flatMap(moments -> moments)
+                .max(Comparator.naturalOrder())
+                .orElse(now);
+        return Duration.between(last, now);
+    }
+
+    /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
+    static boolean isHung(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        return absentFor(state, leader, seen, timings, now).compareTo(timings.stall()) >= 0;
+    }
+
+    /** Why a primary whose host answers is not replaced yet. */
+    static String reasonToWait(String symptom, Timings timings) {
+        return "%s; the host answers, so the primary is replaced only after %d s without WAL progress"
+                .formatted(symptom, timings.stall().toSeconds());
+    }
+}

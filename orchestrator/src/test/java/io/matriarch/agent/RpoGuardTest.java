@@ -1,0 +1,121 @@
+package io.matriarch.agent;
+
+import static io.matriarch.agent.AgentWorld.OTHER;
+import static io.matriarch.agent.AgentWorld.lead;
+import static io.matriarch.agent.AgentWorld.link;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Lsn;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RpoGuardTest {
+
+    private static final long RPO = 1 << 20;
+    private static final Duration STEP = Duration.ofMillis(10);
+
+    private static AgentWorld primary() {
+        var world = new AgentWorld().runningStandby().attached();
+        world.links = List.of(link(OTHER, 0, world.position.value()));
+        return world.told(lead(2)).runs(Duration.ofSeconds(1));
+    }
+
+    private static void writes(AgentWorld world, long bytes) {
+        world.position = new Lsn(world.position.value() + bytes);
+    }
+
+    private static void catchesUp(AgentWorld world) {
+        world.links = List.of(link(OTHER, 0, world.position.value()));
+    }
+
+    @Test
+    void aPrimaryThatIsCutOffAcknowledgesNoMoreThanTheRpo() {
+        for (var offset = 0; offset < 100; offset += 7) {
+            var world = primary().runs(STEP.multipliedBy(offset));
+            var replicated = world.position;
+            world.etcdAnswers = false;
+
+            // 1 MB a second.
+            for (var step = 0; step < 700 && world.waitsFor().isEmpty(); step++) {
+                writes(world, 10_000);
+                world.runs(STEP);
+            }
+
+            assertThat(world.position.bytesAheadOf(replicated)).isBetween(RPO / 2, RPO);
+            assertThat(world.waitsFor()).isEqualTo(StandbySet.of(List.of(OTHER)));
+            assertThat(world.report().ailment()).contains(Ailment.COMMITS_HELD);
+        }
+    }
+
+    @Test
+    void aLonePrimaryThatReachesEtcdRecordsItsLagAndGoesOn() {
+        var world = primary();
+        world.links = List.of();
+
+        writes(world, 100 * RPO);
+        world.runs(Duration.ofSeconds(1));
+
+        assertThat(world.lagOnRecord).isTrue();
+        assertThat(world.waitsFor()).isEqualTo(StandbySet.NONE);
+
+        catchesUp(world);
+        assertThat(world.runs(Duration.ofSeconds(1)).lagOnRecord).isFalse();
+    }
+
+    @Test
+    void commitsGoOnWhenEtcdAnswersAgain() {
+        var world = held();
+
+        world.etcdAnswers = true;
+        world.runs(Duration.ofSeconds(2));
+
+        assertThat(world.lagOnRecord).isTrue();
+        assertThat(world.waitsFor()).isEqualTo(StandbySet.NONE);
+    }
+
+    @Test
+    void commitsGoOnWhenAStandbyCatchesUp() {
+        var world = held();
+
+        catchesUp(world);
+
+        assertThat(world.runs(Duration.ofSeconds(1)).waitsFor()).isEqualTo(StandbySet.NONE);
+    }
+
+    @Test
+    void aStandbyThatKeepsUpMayLagByAllOfTheRpo() {
+        var world = primary().forgetsActions();
+
+        for (var check = 0; check < 40; check++) {
+            catchesUp(world);
+            writes(world, RPO * 3 / 4);
+            world.runs(Duration.ofMillis(250));
+        }
+
+        assertThat(world.actions).noneMatch(action -> action instanceof Action.Call(var _, LeaseCall.RecordLag _));
+    }
+
+    @Test
+    void aRecordThatAnEarlierAgentLeftIsClearedOnlyWhenAStandbyIsSeen() {
+        var world = primary();
+        world.links = List.of();
+        world.lagOnRecord = true;
+
+        assertThat(world.agentRestarts().runs(Duration.ofSeconds(3)).lagOnRecord)
+                .isTrue();
+
+        catchesUp(world);
+        assertThat(world.runs(Duration.ofSeconds(1)).lagOnRecord).isFalse();
+    }
+
+    private static AgentWorld held() {
+        var world = primary();
+        world.etcdAnswers = false;
+        writes(world, RPO);
+        assertThat(world.runs(Duration.ofSeconds(1)).waitsFor().isEmpty()).isFalse();
+        return world;
+    }
+}

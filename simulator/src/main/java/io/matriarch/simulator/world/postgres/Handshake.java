@@ -1,0 +1,64 @@
+package io.matriarch.simulator.world.postgres;
+
+import io.matriarch.protocol.agent.HostProbe.Result;
+import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.world.Network;
+import io.matriarch.simulator.world.Place;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The production's {@code TcpProbe}: a machine that is up and not paused answers, whatever its processes and its disk do. */
+public final class Handshake {
+
+    private static final int ATTEMPTS = 3;
+
+    private final Network network;
+    private final Place from;
+    private final Consumer<Result> done;
+    private boolean ended;
+
+    private Handshake(Network network, Place from, Consumer<Result> done) {
+
+        this.network = network;
+        this.from = from;
+        this.done = done;
+    }
+
+    /** @param target absent when no machine has the address */
+    public static void attempt(
+            VirtualTime time,
+            Network network,
+            Place from,
+            Optional<VirtualPostgres> target,
+            Duration patience,
+            Consumer<Result> done) {
+        var handshake = new Handshake(network, from, done);
+        target.ifPresent(server -> {
+            for (var attempt = 0; attempt < ATTEMPTS; attempt++) {
+                time.afterNanos(attempt * patience.toNanos() / ATTEMPTS, () -> handshake.send(server.server()));
+            }
+        });
+        time.after(patience, () -> handshake.end(Result.NO_ANSWER));
+    }
+
+    private void send(Server server) {
+        if (ended) {
+            return;
+        }
+        var machine = server.machine;
+        network.send(from, machine.place, () -> {
+            if (machine.isUp() && !machine.isStalled()) {
+                var result = server.isRunning() ? Result.ACCEPTED : Result.REFUSED;
+                network.send(machine.place, from, () -> end(result));
+            }
+        });
+    }
+
+    private void end(Result result) {
+        if (!ended) {
+            ended = true;
+            done.accept(result);
+        }
+    }
+}
