@@ -1,10 +1,12 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment.Follow;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.InstanceTags;
@@ -12,8 +14,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The way to be a standby: stop being primary, then stream if it can, rewind if it diverged, copy the leader if it must. Every
- * failure makes the next try wait longer, so a copy is never taken in a loop.
+ * The way to be a standby: stop being primary, then stream if it can, rewind if it diverged, fetch from the WAL archive what
+ * the leader has removed, copy the leader if it must. A standby that makes no progress is restarted, and in the end copied ({@link Stall}).
+ * Every failure makes the next try wait longer, so a copy is never taken in a loop.
  */
 final class Following {
 
@@ -28,8 +31,11 @@ final class Following {
     /** How soon one that leads is asked again when it does not answer. */
     private static final Duration UNANSWERED = Duration.ofMillis(250);
 
-    /** A server that does not come up by itself is stopped so long after its leader has answered: then its disk says where it stands. */
+    /** A server that accepts no connections and makes no progress for so long is stopped: then its disk says where it stands. */
     private static final Duration SHOULD_ANSWER = Duration.ofSeconds(30);
+
+    /** One that could stream, and neither does nor applies WAL for so long, is restarted. */
+    private static final Duration SHOULD_ADVANCE = Duration.ofSeconds(60);
 
     private static final String UNTOLD = "PostgreSQL recovers, and does not say yet where its WAL ends";
 
@@ -45,7 +51,13 @@ final class Following {
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
             turn.obstacle = Optional.of("the data directory belongs to another system, "
                     + turn.server.data().orElseThrow().system());
-        } else if (!leaderReady) {
+        } else if (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader)) {
+            rejoin(turn, leaderReady, leader);
+        }
+    }
+
+    private static void rejoin(Turn turn, boolean leaderReady, Upstream leader) {
+        if (!leaderReady) {
             awaitLeader(turn, leader);
         } else if (turn.server.isUp()) {
             stream(turn, leader);
@@ -102,7 +114,8 @@ final class Following {
             return;
         }
         switch (fit.get()) {
-            case Fit.CanStream() -> turn.serve(new ServerWork.Follow(next));
+            case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.Follow(next));
+            case Fit.InArchive() -> turn.serve(new ServerWork.Follow(next.after(CatchUp.RESTORE_FROM_ARCHIVE)));
             case Fit.Ahead _, Fit.Unknown _, Fit.Untold _ -> askSoon(turn);
             // What has to be stopped for it waits until that one leads.
             case Fit.Diverged _, Fit.OtherFork _, Fit.WalRemoved _, Fit.Foreign _ -> {}
@@ -175,9 +188,10 @@ final class Following {
             return;
         }
         switch (fit.get()) {
-            case Fit.CanStream() -> turn.serve(new ServerWork.Follow(leader));
+            case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.Follow(leader));
+            case Fit.InArchive() -> turn.serve(new ServerWork.Follow(leader.after(CatchUp.RESTORE_FROM_ARCHIVE)));
             case Fit.Unknown(var why) -> whenUnknown(turn, leader, why);
-            case Fit.Untold() -> whenUntold(turn, leader);
+            case Fit.Untold(var advancing) -> whenUntold(turn, leader, advancing);
             case Fit.Ahead ahead -> {
                 askSoon(turn);
                 turn.obstacle = Optional.of(lacking(ahead));
@@ -198,22 +212,24 @@ final class Following {
     }
 
     /**
-     * It recovers, which may end at any moment, or lacks WAL for that. Once its disk has said where it stands it is started under the leader,
-     * and may take as long as it likes. Where not even the disk says so it is left alone for longer each time.
+     * It recovers, for as long as that takes, or lacks WAL for that. Without progress it is stopped, and started under the leader once its
+     * disk has said where it stands.
      */
-    private static void whenUntold(Turn turn, Upstream leader) {
+    private static void whenUntold(Turn turn, Upstream leader, boolean advancing) {
         if (isOutside(turn)) {
             turn.serve(new ServerWork.Follow(leader));
-        } else if (turn.repair.checks() == 0) {
-            turn.repair = turn.repair.checkAgain(turn.in(SHOULD_ANSWER));
-            askAgain(turn, UNTOLD);
-        } else if (turn.server.seen().state() != ServerState.RUNNING && turn.isDue(turn.repair.checkNotBefore())) {
-            var next = SHOULD_ANSWER.multipliedBy(1L << Math.min(turn.repair.checks(), 5));
-            turn.repair = turn.repair.unfitted().checkAgain(turn.in(next));
-            turn.serve(turn.stop());
+        } else if (advancing && isLeftByAnother(turn, leader)) {
+            turn.serve(new ServerWork.Detach());
+        } else if (turn.repair.stall().exceeds(SHOULD_ANSWER)) {
+            restart(turn);
         } else {
             askAgain(turn, UNTOLD);
         }
+    }
+
+    private static void restart(Turn turn) {
+        turn.repair = turn.repair.unfitted().with(turn.repair.stall().restarted());
+        turn.serve(turn.stop());
     }
 
     private static void askAgain(Turn turn, String why) {
@@ -263,9 +279,20 @@ final class Following {
                     turn.obstacle = Optional.of("the leader is of another system, " + theirs);
                 }
                 case Fit.Unknown(var why) -> turn.obstacle = Optional.of("the leader does not answer: " + why);
-                case Fit.Untold() -> turn.obstacle = Optional.of(UNTOLD);
+                case Fit.Untold _ -> turn.obstacle = Optional.of(UNTOLD);
                 case Fit.Ahead ahead -> turn.obstacle = Optional.of(lacking(ahead));
-                case Fit.CanStream() -> turn.obstacle = Optional.of(whyNotYet(turn));
+                case Fit.CanStream _, Fit.BlocksCommits _ -> turn.obstacle = Optional.of(whyNotYet(turn));
+                case Fit.InArchive() ->
+                    turn.obstacle =
+                            Optional.of("the leader has removed WAL that it needs; restoring it from the archive");
+            }
+            if (isOverdue(turn, fit.get())) {
+                restart(turn);
+                return;
+            }
+            if (fit.get() instanceof Fit.InArchive && !turn.server.restoring() && turn.mayTry()) {
+                turn.serve(new ServerWork.Follow(leader.after(CatchUp.RESTORE_FROM_ARCHIVE)));
+                return;
             }
         }
         var since = turn.server.sinceNanos();
@@ -279,8 +306,20 @@ final class Following {
         }
     }
 
+    /** A server whose connections are all in use cannot be asked, and may well be streaming. */
+    private static boolean isOverdue(Turn turn, Fit fit) {
+        var seen = turn.server.seen();
+        return fit instanceof Fit.Untold
+                ? !seen.supplies().connections().equals(Supplies.NO_CONNECTION_LEFT.connections())
+                        && turn.repair.stall().exceeds(SHOULD_ANSWER)
+                : turn.repair.stall().exceeds(SHOULD_ADVANCE);
+    }
+
     /** PostgreSQL asks for more WAL only when it has applied all that it has; one that is delayed takes its time for that. */
     private static String whyNotYet(Turn turn) {
+        if (turn.server.seen().replayIsBlocked()) {
+            return "does not stream while its WAL replay is paused or in a recovery conflict";
+        }
         return turn.config
                 .delay()
                 .map(late ->
@@ -333,16 +372,36 @@ final class Following {
             turn.serve(new ServerWork.CheckFit(leader));
             return;
         }
+        if (onlyACloneIsLeft(turn, fit.get())) {
+            copy(turn, leader);
+            return;
+        }
         switch (fit.get()) {
-            case Fit.CanStream() -> turn.serve(new ServerWork.StartStandby(leader));
+            case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.StartStandby(leader));
+            case Fit.InArchive() -> turn.serve(new ServerWork.StartStandby(leader.after(CatchUp.RESTORE_FROM_ARCHIVE)));
             // A fork that cannot be rewound is kept in quarantine all the same, and that is the rewind's part.
             case Fit.Diverged _, Fit.OtherFork _ -> turn.serve(new ServerWork.Rewind(leader));
             case Fit.WalRemoved _ -> copy(turn, leader);
             case Fit.Foreign(var theirs) -> turn.obstacle = Optional.of("the leader is of another system, " + theirs);
             case Fit.Unknown(var why) -> startUndecided(turn, leader, whole, "the leader does not answer: " + why);
-            case Fit.Untold() -> startUndecided(turn, leader, whole, UNTOLD);
+            // The rewind keeps all WAL in quarantine and fails, after which it is copied.
+            case Fit.Untold _ when isUnreadable(turn, whole) -> turn.serve(new ServerWork.Rewind(leader));
+            case Fit.Untold _ -> startUndecided(turn, leader, whole, UNTOLD);
             case Fit.Ahead ahead -> startUndecided(turn, leader, whole, lacking(ahead));
         }
+    }
+
+    /** Only where the leader has all WAL that is here, or an earlier rewind has kept the rest in quarantine. */
+    private static boolean onlyACloneIsLeft(Turn turn, Fit fit) {
+        var stall = turn.repair.stall();
+        var fits = fit instanceof Fit.CanStream || fit instanceof Fit.InArchive;
+        return (fits && stall.restartsDoNotHelp()) || (fit instanceof Fit.Diverged && stall.rewindsDoNotHelp());
+    }
+
+    /** A standby is started first, for it may say itself where its WAL ends; a former primary must not be. */
+    private static boolean isUnreadable(Turn turn, DataDirectory.Present whole) {
+        var stall = turn.repair.stall();
+        return whole.standby() ? stall.restartsDoNotHelp() : stall.exceeds(SHOULD_ANSWER);
     }
 
     /**

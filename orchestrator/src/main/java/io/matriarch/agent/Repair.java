@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param why the last failure, or why it is not known whether it fits
  * @param checkNotBefore when the fit of a standby that does not stream may be checked again
  * @param checks how often it was, since it last streamed
+ * @param stall for how long it has made no progress
  */
 record Repair(
         Optional<Fit> fit,
@@ -22,43 +23,49 @@ record Repair(
         long notBefore,
         Optional<String> why,
         long checkNotBefore,
-        int checks) {
+        int checks,
+        Stall stall) {
 
     static Repair none(long now) {
-        return new Repair(Optional.empty(), false, 0, now, Optional.empty(), now, 0);
+        return new Repair(Optional.empty(), false, 0, now, Optional.empty(), now, 0, Stall.NONE);
     }
 
     Repair fitted(Fit found) {
-        return new Repair(Optional.of(found), mustClone, failures, notBefore, why, checkNotBefore, checks);
+        return new Repair(Optional.of(found), mustClone, failures, notBefore, why, checkNotBefore, checks, stall);
     }
 
     Repair unfitted() {
-        return new Repair(Optional.empty(), mustClone, failures, notBefore, why, checkNotBefore, checks);
+        return new Repair(Optional.empty(), mustClone, failures, notBefore, why, checkNotBefore, checks, stall);
     }
 
     /** Whether it fits could not be told, and is to be asked again then. */
     Repair unanswered(String reason, long next) {
-        return new Repair(Optional.empty(), mustClone, failures, next, Optional.of(reason), checkNotBefore, checks);
+        return new Repair(
+                Optional.empty(), mustClone, failures, next, Optional.of(reason), checkNotBefore, checks, stall);
     }
 
     Repair onlyAClone(boolean only) {
-        return new Repair(fit, only, failures, notBefore, why, checkNotBefore, checks);
+        return new Repair(fit, only, failures, notBefore, why, checkNotBefore, checks, stall);
     }
 
     Repair failed(String reason, long next) {
-        return new Repair(fit, mustClone, failures + 1, next, Optional.of(reason), checkNotBefore, checks);
+        return new Repair(fit, mustClone, failures + 1, next, Optional.of(reason), checkNotBefore, checks, stall);
     }
 
     Repair tryAt(long next) {
-        return new Repair(fit, mustClone, failures, next, why, checkNotBefore, checks);
+        return new Repair(fit, mustClone, failures, next, why, checkNotBefore, checks, stall);
     }
 
     /** The stream has just broken off: mostly somebody is about to say whom to follow. */
     Repair checkNotBefore(long next) {
-        return new Repair(fit, mustClone, failures, notBefore, why, next, checks);
+        return new Repair(fit, mustClone, failures, notBefore, why, next, checks, stall);
     }
 
     Repair checkAgain(long next) {
-        return new Repair(fit, mustClone, failures, notBefore, why, next, checks + 1);
+        return new Repair(fit, mustClone, failures, notBefore, why, next, checks + 1, stall);
+    }
+
+    Repair with(Stall other) {
+        return new Repair(fit, mustClone, failures, notBefore, why, checkNotBefore, checks, other);
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.AgentState.Wanted;
 import io.matriarch.agent.ServerView.Presence;
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -37,6 +38,9 @@ final class ServerNews {
 
     /** A standby that has ended so often in a row is copied: once, for where that does not help another copy will not. */
     private static final int HOPELESS = 4;
+
+    /** About two minutes of attempts. */
+    private static final int FAILED_STARTS = 8;
 
     private ServerNews() {}
 
@@ -301,7 +305,7 @@ final class ServerNews {
         if (still.isEmpty()) {
             return;
         }
-        turn.repair = turn.repair.fitted(fit);
+        turn.repair = turn.repair.fitted(fit).with(turn.repair.stall().after(fit, turn.server.seen(), turn.now));
         if (fit instanceof Fit.WalRemoved) {
             turn.repair = turn.repair.onlyAClone(true);
         }
@@ -382,18 +386,26 @@ final class ServerNews {
             }
             case ServerWork.Clone _ -> {
                 turn.server = turn.server.with(d -> d.leftover = true);
-                turn.repair = turn.repair.onlyAClone(false).unfitted();
+                turn.repair = turn.repair
+                        .onlyAClone(false)
+                        .unfitted()
+                        .with(turn.repair.stall().afterClone());
                 changedOnDisk(turn);
             }
             case ServerWork.Rewind _ -> {
-                turn.repair = turn.repair.fitted(new Fit.CanStream());
+                turn.repair = turn.repair
+                        .fitted(new Fit.CanStream())
+                        .with(turn.repair.stall().rewound());
                 changedOnDisk(turn);
             }
             case ServerWork.Converge _ -> converged(turn);
             case ServerWork.DiscardReplaced _ -> turn.server = turn.server.with(d -> d.leftover = false);
             case ServerWork.DeleteData _ -> changedOnDisk(turn);
             case ServerWork.Reconfigure _ -> {
-                turn.server = turn.server.with(d -> d.converged = false);
+                turn.server = turn.server.with(d -> {
+                    d.converged = false;
+                    d.restoring = false;
+                });
                 if (turn.server.mayWrite()) {
                     // What failed may be what is declared otherwise now.
                     turn.repair = Repair.none(turn.now);
@@ -412,12 +424,16 @@ final class ServerNews {
     private static void converged(Turn turn) {
         turn.server = turn.server.with(d -> {
             d.converged = true;
+            d.restoring = false;
             d.convergedNanos = turn.now;
         });
     }
 
     private static void follows(Turn turn, Upstream leader) {
-        turn.server = turn.server.with(d -> d.following = Optional.of(leader));
+        turn.server = turn.server.with(d -> {
+            d.following = Optional.of(leader.after(CatchUp.NONE));
+            d.restoring = leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE;
+        });
         if (leader.epoch().isEmpty()) {
             turn.acknowledging = turn.acknowledging.countsNobody();
         }
@@ -435,7 +451,7 @@ final class ServerNews {
     }
 
     private static void cameUp(Turn turn) {
-        turn.repair = turn.repair.unfitted();
+        turn.repair = turn.repair.unfitted().with(turn.repair.stall().started());
         turn.server = turn.server.with(d -> d.sinceNanos = turn.now);
     }
 
@@ -462,6 +478,10 @@ final class ServerNews {
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ -> {
                 turn.server = turn.server.with(d -> d.doomed = true);
                 fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
+                if (doesNotStart(turn)) {
+                    turn.repair =
+                            turn.repair.unfitted().with(turn.repair.stall().restarted());
+                }
             }
             case ServerWork.Rewind _ -> {
                 changedOnDisk(turn);
@@ -475,6 +495,7 @@ final class ServerNews {
             }
             case ServerWork.Clone _ -> {
                 changedOnDisk(turn);
+                turn.repair = turn.repair.with(turn.repair.stall().afterFailedClone());
                 if (turn.repair.fit().isEmpty()) {
                     // Nothing speaks against what is there but that it has ended too often: perhaps it does not now.
                     turn.repair = turn.repair.onlyAClone(false);
@@ -517,6 +538,13 @@ final class ServerNews {
             case ServerWork.FindEndOfWal _ -> turn.server = turn.server.with(d -> d.endSought = true);
             case ServerWork.Checkpoint _ -> {}
         }
+    }
+
+    /** Starts of a standby that keep failing, with free disk space, count like a restart that did not help. */
+    private static boolean doesNotStart(Turn turn) {
+        return turn.repair.failures() % FAILED_STARTS == 0
+                && !turn.isToLead()
+                && Shortages.of(turn.server.seen()).isEmpty();
     }
 
     /** Whether it was a rewind to whom it is to follow now. */

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
  * @param endWanted whether it last ran as primary: then the end of its WAL decides what happens next
  * @param endSought whether that was looked for since it stopped
  * @param following from where a running standby was told to stream
+ * @param restoring whether it was told to fetch WAL from the archive
  * @param streamedIn the epoch of the leader from which it was last seen streaming, where that one counts acknowledgements
  * @param detached whether it is certain that a running standby receives from nobody
  * @param leftover whether a data directory that a clone replaced may still lie beside
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param resignsAt when a leader that serves nobody is to make room ({@link Resignation})
  * @param sinceNanos when it came up, or went down
  * @param appliedNanos when a standby was last seen to apply WAL, or to have none to apply
+ * @param blockCheckedNanos when the leader was last asked whether its commits wait for a blocked replay here
  * @param trustFrom observations with a lower id were ordered before the last thing that was done to the server
  */
 record ServerView(
@@ -48,6 +50,7 @@ record ServerView(
         boolean endSought,
         Optional<Lsn> endOfWal,
         Optional<Upstream> following,
+        boolean restoring,
         Optional<Epoch> streamedIn,
         boolean detached,
         boolean leftover,
@@ -59,6 +62,7 @@ record ServerView(
         Optional<Long> resignsAt,
         long sinceNanos,
         long appliedNanos,
+        long blockCheckedNanos,
         long trustFrom) {
 
     /** Whether there are processes. */
@@ -84,6 +88,7 @@ record ServerView(
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 Optional.empty(),
                 false,
                 true,
@@ -93,6 +98,7 @@ record ServerView(
                 false,
                 false,
                 Optional.empty(),
+                now,
                 now,
                 now,
                 0);
@@ -180,6 +186,7 @@ record ServerView(
         boolean endSought;
         Optional<Lsn> endOfWal;
         Optional<Upstream> following;
+        boolean restoring;
         Optional<Epoch> streamedIn;
         boolean detached;
         boolean leftover;
@@ -191,6 +198,7 @@ record ServerView(
         Optional<Long> resignsAt;
         long sinceNanos;
         long appliedNanos;
+        long blockCheckedNanos;
         long trustFrom;
 
         private Draft(ServerView view) {
@@ -205,6 +213,7 @@ record ServerView(
             endSought = view.endSought;
             endOfWal = view.endOfWal;
             following = view.following;
+            restoring = view.restoring;
             streamedIn = view.streamedIn;
             detached = view.detached;
             leftover = view.leftover;
@@ -216,6 +225,7 @@ record ServerView(
             resignsAt = view.resignsAt;
             sinceNanos = view.sinceNanos;
             appliedNanos = view.appliedNanos;
+            blockCheckedNanos = view.blockCheckedNanos;
             trustFrom = view.trustFrom;
         }
 
@@ -232,6 +242,7 @@ record ServerView(
                     endSought,
                     endOfWal,
                     following,
+                    restoring,
                     streamedIn,
                     detached,
                     leftover,
@@ -243,6 +254,7 @@ record ServerView(
                     resignsAt,
                     sinceNanos,
                     appliedNanos,
+                    blockCheckedNanos,
                     trustFrom);
         }
     }

@@ -130,6 +130,8 @@ final class AgentWorld {
     private Optional<ServerWork.Count> counts = Optional.empty();
     /** Whether a server that runs does not accept connections yet. */
     boolean starting;
+
+    Optional<PostgresReport.Replay> replay = Optional.empty();
     /** Whether a server that runs answers nothing. */
     boolean silent;
     /** Whether looks at the server never end. */
@@ -567,7 +569,8 @@ final class AgentWorld {
     private PostgresReport observe() {
         var free = hasRoom ? 100L << 30 : 0;
         var wal = Optional.of(new Supplies.Disk(free, 200L << 30));
-        return observeServer().with(Supplies.UNKNOWN.on(Optional.empty(), wal));
+        var server = observeServer();
+        return replay.map(server::with).orElse(server).with(Supplies.UNKNOWN.on(Optional.empty(), wal));
     }
 
     private PostgresReport observeServer() {

@@ -129,6 +129,15 @@ record BackrestFiles(Home home) {
                 .formatted(PROGRAM, quoted(full()), PROGRAM, quoted(configuration()), stanza(settings));
     }
 
+    /**
+     * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
+     * recovery would follow the newest.
+     */
+    String restoreCommand(ServerSettings settings) {
+        return "case %%f in *.history) exit 1;; esac; command -v %s >/dev/null && %s --config=%s --stanza=%s archive-get %%f \"%%p\" || exit 1"
+                .formatted(PROGRAM, PROGRAM, quoted(configuration()), stanza(settings));
+    }
+
     private static String quoted(Path path) {
         return "'" + path.toString().replace("'", "'\\''").replace("%", "%%") + "'";
     }

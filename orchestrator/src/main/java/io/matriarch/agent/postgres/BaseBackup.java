@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -14,7 +13,9 @@ import java.util.regex.Pattern;
 /** Takes a copy of a running server with pg_basebackup, the WAL of its duration included. */
 final class BaseBackup {
 
-    private static final Duration LONGEST = Duration.ofHours(24);
+    /** How long it may go without using a processor or a disk, as it does while the source writes its checkpoint. */
+    private static final Duration LONGEST_IDLE = Duration.ofMinutes(30);
+
     private static final Pattern PROGRESS = Pattern.compile("(\\d+)/(\\d+) kB");
 
     private final Commands commands;
@@ -39,10 +40,11 @@ final class BaseBackup {
                 "--checkpoint=fast",
                 "--no-password",
                 "--progress");
-        var outcome = switch (commands.run(words, Map.of(), LONGEST, line -> report(line, progress))) {
+        var outcome = switch (commands.runWhileActive(words, LONGEST_IDLE, line -> report(line, progress))) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
-            case Commands.Ran.TimedOut(var program) -> new Outcome.TimedOut(program + " took more than " + LONGEST);
+            case Commands.Ran.TimedOut(var program) ->
+                new Outcome.TimedOut(program + " made no progress for " + LONGEST_IDLE);
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
         if (!(outcome instanceof Outcome.Done)) {

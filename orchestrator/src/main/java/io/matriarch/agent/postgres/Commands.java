@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Runs programs to their end. Never hand a secret to it: arguments and environment can be read by others. */
 public final class Commands {
@@ -20,6 +21,8 @@ public final class Commands {
 
     /** Of what is said beside it the end is kept, for an error is there. */
     private static final int MOST_ERRORS = 32 << 10;
+
+    private static final int IDLE_SAMPLES = 10;
 
     private static final Path NO_INPUT = Path.of("/dev/null");
 
@@ -54,20 +57,52 @@ public final class Commands {
 
     /** Runs it with the content of a file as its input, which nobody else can read then. */
     Ran run(List<String> words, Path input, Duration patience) {
-        return run(words, Map.of(), input, patience, line -> {});
+        return run(words, Map.of(), input, within(patience), line -> {});
     }
 
     /** Runs it; {@code errorLine} hears every line of its standard error as it comes, from another thread. */
     Ran run(List<String> words, Map<String, String> environment, Duration patience, Consumer<String> errorLine) {
-        return run(words, environment, NO_INPUT, patience, errorLine);
+        return run(words, environment, NO_INPUT, within(patience), errorLine);
+    }
+
+    /** Runs it for as long as it takes, and kills it when neither it nor a child has used a processor or a disk for {@code idle}. */
+    Ran runWhileActive(List<String> words, Duration idle, Consumer<String> errorLine) {
+        return run(words, Map.of(), NO_INPUT, process -> awaitWhileActive(process, idle), errorLine);
+    }
+
+    /** Waits for a process; false when it is to be killed. */
+    @FunctionalInterface
+    private interface Wait {
+        boolean untilExit(Process process) throws InterruptedException;
+    }
+
+    private static Wait within(Duration patience) {
+        return process -> process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean awaitWhileActive(Process process, Duration idle) throws InterruptedException {
+        var used = Duration.ZERO;
+        var idleSamples = 0;
+        while (!process.waitFor(idle.toNanos() / IDLE_SAMPLES, TimeUnit.NANOSECONDS)) {
+            var tree = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .toList();
+            var before = used;
+            used = tree.stream()
+                    .flatMap(one -> one.info().totalCpuDuration().stream())
+                    .reduce(Duration.ZERO, Duration::plus);
+            var busy = tree.stream()
+                    .flatMap(one -> Processes.alive(one.pid()).stream())
+                    .anyMatch(Processes.Stat::isBusy);
+            idleSamples = busy || !used.equals(before) ? 0 : idleSamples + 1;
+            if (idleSamples >= IDLE_SAMPLES) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private Ran run(
-            List<String> words,
-            Map<String, String> environment,
-            Path input,
-            Duration patience,
-            Consumer<String> errorLine) {
+            List<String> words, Map<String, String> environment, Path input, Wait wait, Consumer<String> errorLine) {
         var program = Path.of(words.getFirst()).getFileName().toString();
         Process process;
         try {
@@ -84,7 +119,7 @@ public final class Commands {
                     errorLine.accept(line);
                 })));
         try {
-            if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!wait.untilExit(process)) {
                 destroy(process);
                 return new Ran.TimedOut(program);
             }

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Ticker;
@@ -22,6 +23,9 @@ final class Comparison {
     private final DataInspection inspection;
     private final OwnWal wal;
     private final Supplier<Optional<PostgresReport>> look;
+    private final RecoveryProgress recovery;
+    private final WalArchive archive;
+    private final HistoryFiles histories;
     private final Ticker ticker;
 
     /** @param look what the server here says of itself, while it runs */
@@ -30,11 +34,17 @@ final class Comparison {
             DataInspection inspection,
             OwnWal wal,
             Supplier<Optional<PostgresReport>> look,
+            RecoveryProgress recovery,
+            WalArchive archive,
+            HistoryFiles histories,
             Ticker ticker) {
         this.settings = settings;
         this.inspection = inspection;
         this.wal = wal;
         this.look = look;
+        this.recovery = recovery;
+        this.archive = archive;
+        this.histories = histories;
         this.ticker = ticker;
     }
 
@@ -61,19 +71,60 @@ final class Comparison {
 
     Fit with(Upstream leader) {
         try (var history = historyOf(leader)) {
-            var ours = wal.past(look.get());
+            var report = look.get();
+            var ours = ownPast(report);
             var theirs = history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
                 return new Fit.Unknown(leader.instance() + ": " + theirs.problem());
             }
             if (ours.isEmpty()) {
-                return new Fit.Untold();
+                return whenEndIsUnknown(leader, past, history);
             }
             var fit = unlessForked(Fitness.of(ours.get(), past), ours.get(), past, history);
-            return fit instanceof Fit.CanStream ? ifWalIsKept(ours.get().end(), leader, history) : fit;
+            if (!(fit instanceof Fit.CanStream)) {
+                return fit;
+            }
+            var gap = report.isPresent() ? Optional.<Lsn>empty() : wal.gap();
+            var kept = ifWalIsKept(gap.orElse(ours.get().end()), leader, past, history);
+            return kept instanceof Fit.CanStream
+                            && report.filter(PostgresReport::replayIsBlocked).isPresent()
+                            && waitsForUs(leader, history)
+                    ? new Fit.BlocksCommits()
+                    : kept;
         } catch (IOException e) {
             return new Fit.Unknown("the data directory here cannot be read: " + e.getMessage());
         }
+    }
+
+    private Optional<Fitness.Past> ownPast(Optional<PostgresReport> report) {
+        try {
+            return wal.past(report);
+        } catch (IOException e) {
+            LOG.warn("the timeline history and WAL of this data directory cannot be read: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private boolean waitsForUs(Upstream leader, LeaderHistory history) {
+        return leader.epoch().isPresent()
+                && history.waitsFor(StandbyName.of(settings.get().instance(), leader.epoch()));
+    }
+
+    /** A standby that is not consistent yet may lack WAL for that. Then it is known what it needs, if not what it has. */
+    private Fit whenEndIsUnknown(Upstream leader, Fitness.Past theirs, LeaderHistory history) {
+        try {
+            var gap = wal.gap();
+            var fits = wal.pastToConsistency().filter(ours -> Fitness.of(ours, theirs) instanceof Fit.CanStream);
+            if (gap.isPresent() && fits.isPresent()) {
+                var kept = ifWalIsKept(gap.get(), leader, theirs, history);
+                if (!(kept instanceof Fit.CanStream)) {
+                    return kept;
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("which WAL recovery needs cannot be told: {}", e.getMessage());
+        }
+        return new Fit.Untold(recovery.hasAdvanced());
     }
 
     /** Compares the WAL itself, as far as both still have it. */
@@ -97,25 +148,37 @@ final class Comparison {
      * Streaming begins with the WAL file in which ours ends. What a leader does not answer is not held against it; but a server outside may
      * not let us ask, and then it is to be said. When it has that file, and our slot there keeps nothing any more, the slot is made anew.
      */
-    private Fit ifWalIsKept(Lsn end, Upstream leader, LeaderHistory history) throws IOException {
+    private Fit ifWalIsKept(Lsn end, Upstream leader, Fitness.Past theirs, LeaderHistory history) throws IOException {
         var now = settings.get();
         var slot = now.instance().slotName();
-        var answer = history.keptFor(slot);
+        var needed = Quarantine.segmentName(
+                        new Timeline(1), end, inspection.control().segmentBytes())
+                .substring(Quarantine.TIMELINE_DIGITS);
+        var answer = history.keptFor(slot, needed);
         if (!(answer instanceof Sql.Answer.Value<LeaderHistory.Kept>(var kept))) {
             return now.isMember(leader)
                     ? new Fit.CanStream()
                     : new Fit.Unknown(leader.instance() + ": " + answer.problem());
         }
-        var needed = Quarantine.segmentName(
-                        new Timeline(1), end, inspection.control().segmentBytes())
-                .substring(Quarantine.TIMELINE_DIGITS);
-        var there = needed.compareTo(kept.oldestSegment()) >= 0;
-        if (there && kept.slotLost() && now.isMember(leader)) {
+        var there = kept.segment();
+        if (!there && !isArchived(end, theirs.history())) {
+            return new Fit.WalRemoved(leader.instance() + " has removed the WAL after " + end);
+        }
+        if (kept.slotLost() && now.isMember(leader)) {
             reserve(leader, history, slot);
         }
-        return there
-                ? new Fit.CanStream()
-                : new Fit.WalRemoved(leader.instance() + " has removed the WAL after " + end);
+        if (there) {
+            return new Fit.CanStream();
+        }
+        histories.learn(theirs.history());
+        return new Fit.InArchive();
+    }
+
+    private boolean isArchived(Lsn position, TimelineHistory leader) throws IOException {
+        var bytes = inspection.control().segmentBytes();
+        var segment = position.value() / bytes;
+        return archive.mayHave(
+                WalFiles.fileName(leader.timelineOfSegment(segment, bytes), segment, bytes), settings.get());
     }
 
     /** So that the leader still has the WAL when it is asked for. */

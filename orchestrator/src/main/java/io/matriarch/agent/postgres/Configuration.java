@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.StandbyName;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param archiveCommand by which WAL is archived; empty where the cluster has no backups
  * @param delay by how much a standby applies later what is committed; empty where it does so at once
  * @param certificate with which clients can encrypt, once there is one
+ * @param restoreCommand by which WAL is fetched from the archive; empty where the cluster has no backups
  */
 record Configuration(
         ServerSettings settings,
@@ -41,7 +43,30 @@ record Configuration(
         String waitsFor,
         Optional<String> archiveCommand,
         Optional<Duration> delay,
-        Optional<Certificate.Pair> certificate) {
+        Optional<Certificate.Pair> certificate,
+        Optional<String> restoreCommand) {
+
+    /** One that fetches nothing from an archive. */
+    Configuration(
+            ServerSettings settings,
+            Parameters parameters,
+            Path sockets,
+            Path passwordFile,
+            String waitsFor,
+            Optional<String> archiveCommand,
+            Optional<Duration> delay,
+            Optional<Certificate.Pair> certificate) {
+        this(
+                settings,
+                parameters,
+                sockets,
+                passwordFile,
+                waitsFor,
+                archiveCommand,
+                delay,
+                certificate,
+                Optional.empty());
+    }
 
     /** No commit waits for a standby. */
     static final String NOBODY = "";
@@ -105,6 +130,9 @@ record Configuration(
     sealed interface StartAs {
         /** A primary that was one. */
         record Primary() implements StartAs {}
+
+        /** The target of pg_rewind. Its crash recovery removes no WAL, and pg_rewind may fetch WAL from the archive. */
+        record RewindTarget() implements StartAs {}
 
         /** A primary on a new timeline that was a standby: it replays all the WAL it has, then forks off. */
         record PromotedAtStart() implements StartAs {}
@@ -176,7 +204,7 @@ record Configuration(
      */
     SortedMap<String, String> held(StartAs role) {
         var held = new TreeMap<String, String>();
-        if (!(role instanceof StartAs.Primary)) {
+        if (!(role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget)) {
             parameters.least().forEach((name, least) -> {
                 var declared = parameters.values().getOrDefault(name, defaults().getOrDefault(name, "0"));
                 if (declared.matches("\\d{1,9}") && Integer.parseInt(declared) < least) {
@@ -301,10 +329,17 @@ record Configuration(
         var values = new TreeMap<String, String>();
         switch (role) {
             case StartAs.Primary() -> {}
+            case StartAs.RewindTarget() -> {
+                values.put("wal_keep_size", Integer.MAX_VALUE + "MB");
+                restoreCommand.ifPresent(command -> values.put("restore_command", command));
+            }
             case StartAs.StandbyOfNobody() -> beLate(values);
             // Recovery from an archive that has nothing ends where the local WAL ends, and on a new timeline.
             case StartAs.PromotedAtStart() -> values.put("restore_command", "/bin/false");
             case StartAs.Standby(var upstream, var hurries) -> {
+                if (upstream.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE) {
+                    restoreCommand.ifPresent(command -> values.put("restore_command", command));
+                }
                 if (hurries) {
                     values.put("wal_init_zero", "off");
                 }

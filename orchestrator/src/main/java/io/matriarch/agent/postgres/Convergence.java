@@ -107,7 +107,12 @@ final class Convergence {
 
     private static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary)
             throws SQLException {
-        return SlotConvergence.plan(settings.instance(), settings.members(), SlotConvergence.read(connection), primary);
+        return SlotConvergence.plan(
+                settings.instance(),
+                settings.members(),
+                SlotConvergence.read(connection),
+                primary,
+                PromotionSlot.isHeld(connection));
     }
 
     /** What members of a primary need to stream and to rewind: slots and the replication role. */

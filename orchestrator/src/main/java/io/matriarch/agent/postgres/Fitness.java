@@ -70,7 +70,7 @@ public final class Fitness {
     /** Up to where, as {@code fit} has it, our WAL and the leader's are the same; empty when nothing of the kind is claimed. */
     public static Optional<Lsn> sameUpTo(Fit fit, Past ours) {
         return switch (fit) {
-            case Fit.CanStream() -> Optional.of(ours.end());
+            case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> Optional.of(ours.end());
             case Fit.Diverged(var forkedAt, var _) -> Optional.of(forkedAt).filter(fork -> !fork.equals(Lsn.ZERO));
             case Fit.OtherFork _, Fit.Ahead _, Fit.WalRemoved _, Fit.Foreign _, Fit.Unknown _, Fit.Untold _ ->
                 Optional.empty();

@@ -66,7 +66,8 @@ final class Installation {
                 waitsFor,
                 settings.cluster().around().backups().map(_ -> backrest.archiveCommand(settings)),
                 settings.delay().filter(_ -> delays),
-                certificate.files());
+                certificate.files(),
+                settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)));
     }
 
     /**

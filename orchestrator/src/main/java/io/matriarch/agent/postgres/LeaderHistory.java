@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +24,7 @@ import java.util.Optional;
 final class LeaderHistory implements AutoCloseable {
 
     private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration READ = Duration.ofSeconds(30);
 
     private final Sql sql;
 
@@ -63,10 +66,11 @@ final class LeaderHistory implements AutoCloseable {
     /**
      * What a leader still has for a standby.
      *
-     * @param oldestSegment the name of its oldest WAL file, without the timeline
+     * @param segment whether it has the WAL segment that was asked for, or has yet to write it. An older one may be left where it waits to
+     *     be archived
      * @param slotLost whether the standby's slot keeps nothing any more, for it fell too far behind
      */
-    record Kept(String oldestSegment, boolean slotLost) {}
+    record Kept(boolean segment, boolean slotLost) {}
 
     /**
      * Makes the leader keep WAL for a standby from now on. A slot that does so already stays; one that fell too far behind does not, and
@@ -112,18 +116,21 @@ final class LeaderHistory implements AutoCloseable {
         }
     }
 
-    Sql.Answer<Kept> keptFor(String slot) {
+    /** @param segment the name of a WAL file, without the timeline */
+    Sql.Answer<Kept> keptFor(String slot, String segment) {
         return sql.ask(ANSWER, connection -> {
             try (var statement = connection.prepareStatement("""
-                    SELECT coalesce(min(substr(name, 9)), ''),
+                    SELECT coalesce(bool_or(substr(name, 9) = ?) OR bool_and(substr(name, 9) COLLATE "C" < ?), true),
                            EXISTS (SELECT FROM pg_catalog.pg_replication_slots
                                    WHERE slot_name = ? AND wal_status = 'lost' AND NOT active)
                     FROM pg_catalog.pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'
                     """)) {
-                statement.setString(1, slot);
+                statement.setString(1, segment);
+                statement.setString(2, segment);
+                statement.setString(3, slot);
                 try (var row = statement.executeQuery()) {
                     row.next();
-                    return new Kept(row.getString(1), row.getBoolean(2));
+                    return new Kept(row.getBoolean(1), row.getBoolean(2));
                 }
             }
         });
@@ -150,6 +157,63 @@ final class LeaderHistory implements AutoCloseable {
                 }
             }
         });
+    }
+
+    /**
+     * Whether commits there wait for the standby of that name: synchronous_standby_names lists it, and fewer of the listed standbys stream
+     * than a commit needs. The replication role sees no state of a WAL sender, but a slot is active only while WAL is streamed.
+     */
+    boolean waitsFor(String applicationName) {
+        return sql.ask(ANSWER, connection -> {
+                    try (var statement = connection.prepareStatement("""
+                            SELECT strpos(names, '"' || ? || '"') > 0
+                               AND substring(names FROM '^ANY ([0-9]+)')::int >
+                                   (SELECT count(*) FROM pg_catalog.pg_stat_replication r
+                                    JOIN pg_catalog.pg_replication_slots s ON s.active_pid = r.pid
+                                    WHERE strpos(names, '"' || r.application_name || '"') > 0)
+                            FROM pg_catalog.current_setting('synchronous_standby_names') AS names
+                            """)) {
+                        statement.setString(1, applicationName);
+                        try (var row = statement.executeQuery()) {
+                            return row.next() && row.getBoolean(1);
+                        }
+                    }
+                })
+                .toOptional()
+                .orElse(false);
+    }
+
+    /** The names in its pg_wal; none when it does not answer. */
+    List<String> walFiles() {
+        return sql.ask(ANSWER, connection -> {
+                    var names = new ArrayList<String>();
+                    try (var statement = connection.createStatement();
+                            var rows = statement.executeQuery("SELECT name FROM pg_catalog.pg_ls_waldir()")) {
+                        while (rows.next()) {
+                            names.add(rows.getString(1));
+                        }
+                    }
+                    return List.copyOf(names);
+                })
+                .toOptional()
+                .orElse(List.of());
+    }
+
+    /** A part of a file in its pg_wal; empty when the file is gone or the leader does not answer. */
+    Optional<byte[]> read(String walFile, long offset, int bytes) {
+        return sql.ask(READ, connection -> {
+                    try (var statement =
+                            connection.prepareStatement("SELECT pg_catalog.pg_read_binary_file(?, ?, ?, true)")) {
+                        statement.setString(1, "pg_wal/" + walFile);
+                        statement.setLong(2, offset);
+                        statement.setLong(3, bytes);
+                        try (var row = statement.executeQuery()) {
+                            return Optional.ofNullable(row.next() ? row.getBytes(1) : null);
+                        }
+                    }
+                })
+                .toOptional()
+                .flatMap(part -> part);
     }
 
     @Override

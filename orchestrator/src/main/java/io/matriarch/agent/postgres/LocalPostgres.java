@@ -117,6 +117,9 @@ public final class LocalPostgres implements PostgresServer {
                 () -> postmaster
                         .running()
                         .flatMap(process -> working.ask(ANSWER, this::look).toOptional()),
+                new RecoveryProgress(postmaster, processes, waiting),
+                new WalArchive(commands, new BackrestFiles(home)),
+                new HistoryFiles(home.data(), files),
                 ticker);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
         observing = new Sql(() -> superuser(Configuration.SUPERUSER), ticker);
@@ -271,6 +274,10 @@ public final class LocalPostgres implements PostgresServer {
             }
             installation.configure(settings, new StartAs.Standby(leader, true));
             postmaster.signal(Signal.HUP);
+            if (leader.catchUp() == CatchUp.UNBLOCK_REPLAY) {
+                new ReplayBlockers(working, waiting)
+                        .clear("commits on " + leader.instance() + " wait for this standby");
+            }
             return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed("its configuration cannot be written: " + e.getMessage());

@@ -42,7 +42,7 @@ final class Look {
                    CASE WHEN r.standby THEN
                        greatest(coalesce(w.received_tli,
                                          (SELECT max(('x' || left(f.name, 8))::bit(32)::int) FROM pg_ls_waldir() f
-                                          JOIN pg_ls_waldir() h ON h.name = left(f.name, 8) || '.history'
+                                          JOIN pg_ls_waldir() h ON h.name = left(f.name, 8) || '.history' AND h.size > 0
                                           WHERE f.name ~ '^[0-9A-F]{24}$')),
                                 (SELECT min_recovery_end_timeline FROM pg_control_recovery()),
                                 (SELECT timeline_id FROM pg_control_checkpoint()))
@@ -53,6 +53,14 @@ final class Look {
                    CASE WHEN r.standby THEN pg_last_wal_replay_lsn() END AS replayed,
                    w.status, w.sender_host, w.flushed_lsn, w.latest_end_lsn,
                    CASE WHEN r.standby THEN pg_is_wal_replay_paused() END AS paused,
+                   CASE WHEN r.standby THEN
+                       (SELECT CASE WHEN wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'
+                                    THEN 'RECOVERY_CONFLICT'
+                                    WHEN wait_event IN ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval',
+                                                        'RestoreCommand', 'WalReceiverExit')
+                                    THEN 'WAITING_FOR_WAL' ELSE 'APPLYING' END
+                        FROM pg_stat_activity WHERE backend_type = 'startup')
+                   END AS startup,
                    extract(epoch FROM clock_timestamp() - w.last_msg_receipt_time) AS silence_seconds,
                    current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
                    - (SELECT count(*)::int FROM pg_stat_activity WHERE backend_type = 'client backend') AS connections,
@@ -113,7 +121,10 @@ final class Look {
                 lsn(result.getString("replayed")),
                 standby ? Optional.of(upstream(result)) : Optional.empty(),
                 standby
-                        ? Optional.of(new Replay(result.getBoolean("paused"), lsn(result.getString("latest_end_lsn"))))
+                        ? Optional.of(new Replay(
+                                result.getBoolean("paused"),
+                                lsn(result.getString("latest_end_lsn")),
+                                Optional.ofNullable(result.getString("startup")).map(PostgresReport.Startup::valueOf)))
                         : Optional.empty(),
                 new Supplies(
                         Optional.of(result.getInt("connections")),

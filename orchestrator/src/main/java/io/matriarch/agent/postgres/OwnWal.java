@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +18,10 @@ final class OwnWal {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnWal.class);
     private static final Duration LONGEST_SCAN = Duration.ofMinutes(1);
+
+    /** A scan advances all the time and comes to an end; a comparison with a leader holds nothing else up. */
+    private static final Duration WHOLE_SCAN = Duration.ofDays(1);
+
     private static final Duration REHEARSAL = Duration.ofMillis(200);
 
     private final Path data;
@@ -143,14 +149,39 @@ final class OwnWal {
         return wholeRecords(control, running).map(end -> new Fitness.Past(control.system(), history, end));
     }
 
+    /** The past up to the minimum recovery point, which a standby has to reach before it accepts connections. */
+    Optional<Fitness.Past> pastToConsistency() throws IOException {
+        var control = inspection.control();
+        var history = history();
+        return control.recoveryEnd().map(end -> new Fitness.Past(control.system(), history, end));
+    }
+
+    /** The beginning of the first segment that is missing between the start of recovery and the minimum recovery point. */
+    Optional<Lsn> gap() throws IOException {
+        var control = inspection.control();
+        var bytes = control.segmentBytes();
+        var start = WalFiles.recoveryStart(data, control);
+        var present =
+                Set.copyOf(WalFiles.segmentsIn(data.resolve("pg_wal"), bytes).values());
+        if (control.recoveryEnd().isEmpty() || !start.equals(WalFiles.recoveryStart(data, inspection.control()))) {
+            // A restartpoint has come between, and may have removed what is no longer needed.
+            return Optional.empty();
+        }
+        return LongStream.rangeClosed(
+                        start.value() / bytes, (control.recoveryEnd().get().value() - 1) / bytes)
+                .filter(segment -> !present.contains(segment))
+                .mapToObj(segment -> new Lsn(segment * bytes))
+                .findFirst();
+    }
+
     private Optional<Lsn> wholeRecords(ControlFile control, Optional<PostgresReport> running) {
         if (running.isEmpty()) {
-            return postmaster.running().isEmpty() ? end() : Optional.empty();
+            return postmaster.running().isEmpty() ? end(WHOLE_SCAN) : Optional.empty();
         }
         var report = running.get();
         return report.isWritable() || report.replayed().equals(report.position())
                 ? report.position()
-                : report.replayed().flatMap(replayed -> scan(control, replayed, LONGEST_SCAN));
+                : report.position().or(report::replayed).flatMap(near -> scan(control, near, WHOLE_SCAN));
     }
 
     private Optional<Lsn> scan(ControlFile control, Lsn seen, Duration patience) {

@@ -172,8 +172,20 @@ public interface PostgresServer extends AutoCloseable {
      * @param onlyAsPrimary whether nothing is to be streamed from it while it is a standby. A standby that nobody can tell of the next leader
      *     goes on looking for its last one. That one may follow another by then, on a timeline of the same number that forked off elsewhere, and
      *     PostgreSQL would write its WAL over what is there
+     * @param catchUp what the standby has to do before it can stream
      */
-    record Upstream(String instance, NodeAddress address, int port, Optional<Epoch> epoch, boolean onlyAsPrimary) {
+    record Upstream(
+            String instance,
+            NodeAddress address,
+            int port,
+            Optional<Epoch> epoch,
+            boolean onlyAsPrimary,
+            CatchUp catchUp) {
+
+        /** One from which a standby can stream as it is. */
+        public Upstream(String instance, NodeAddress address, int port, Optional<Epoch> epoch, boolean onlyAsPrimary) {
+            this(instance, address, port, epoch, onlyAsPrimary, CatchUp.NONE);
+        }
         /** One that waits for nobody. */
         public Upstream(String instance, NodeAddress address, int port) {
             this(instance, address, port, Optional.empty());
@@ -186,8 +198,22 @@ public interface PostgresServer extends AutoCloseable {
 
         /** The same, from which nothing is streamed while it is a standby. */
         public Upstream asPrimary() {
-            return new Upstream(instance, address, port, epoch, true);
+            return new Upstream(instance, address, port, epoch, true, catchUp);
         }
+
+        /** The same, for a standby that has to do that first. */
+        public Upstream after(CatchUp first) {
+            return new Upstream(instance, address, port, epoch, onlyAsPrimary, first);
+        }
+    }
+
+    /** What a standby has to do before it can stream. */
+    enum CatchUp {
+        NONE,
+        /** Fetch WAL with {@code restore_command}, until the configuration is next written. */
+        RESTORE_FROM_ARCHIVE,
+        /** Resume a paused replay, and terminate the sessions that block it. */
+        UNBLOCK_REPLAY
     }
 
     /**
@@ -268,6 +294,15 @@ public interface PostgresServer extends AutoCloseable {
         /** It can stream. */
         record CanStream() implements Fit {}
 
+        /** The leader has removed the WAL that this one needs next, and the WAL archive has it. */
+        record InArchive() implements Fit {}
+
+        /**
+         * It can stream once its replay goes on, which is paused or in a recovery conflict; and commits on the leader wait for it.
+         * PostgreSQL starts a WAL receiver only when it has applied all the WAL that it has.
+         */
+        record BlocksCommits() implements Fit {}
+
         /** It has WAL that the leader's history lacks. */
         record Diverged(Lsn forkedAt, Lsn ours) implements Fit {}
 
@@ -295,8 +330,19 @@ public interface PostgresServer extends AutoCloseable {
         /** The leader did not answer. */
         record Unknown(String why) implements Fit {}
 
-        /** The leader answers, and the server here does not say where its WAL ends, for it recovers; its disk would, were it stopped. */
-        record Untold() implements Fit {}
+        /**
+         * The leader answers, and where the WAL here ends is not known: the server accepts no connections, or it is stopped and its WAL
+         * cannot be read.
+         *
+         * @param advancing whether it is recovering, and has made progress since the last check
+         */
+        record Untold(boolean advancing) implements Fit {
+
+            /** Without progress. */
+            public Untold() {
+                this(false);
+            }
+        }
     }
 
     /** Directories and programs of one server, all below {@code <base>/<instance>}. */

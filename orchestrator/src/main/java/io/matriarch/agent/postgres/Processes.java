@@ -63,6 +63,11 @@ public final class Processes {
             return state == 'Z' || state == 'X';
         }
 
+        /** Whether it runs, or waits for a processor or a disk. */
+        boolean isBusy() {
+            return state == 'R' || state == 'D';
+        }
+
         /** Whether it stands still (SIGSTOP) and hears no signal but SIGKILL. */
         public boolean isStopped() {
             return state == 'T';

@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
@@ -17,23 +19,14 @@ import java.time.Duration;
  */
 final class Promoting {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Promoting.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
 
     /** Most promotions are over by then. */
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(150);
 
-    private static final Duration ANSWER = Duration.ofMillis(500);
-
-    /**
-     * A query may hold up replay for as long as {@code max_standby_streaming_delay} says, on purpose for ever. All WAL has to be applied before
-     * writes are accepted, and then nobody waits for a reader. Only who is in a transaction can be in the way.
-     */
-    private static final String END_READERS_IN_THE_WAY = """
-            SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity
-            WHERE backend_type = 'client backend' AND pid <> pg_catalog.pg_backend_pid() AND xact_start IS NOT NULL
-              AND EXISTS (SELECT FROM pg_catalog.pg_stat_activity
-                          WHERE backend_type = 'startup'
-                            AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'))""";
+    /** The part of its time that a promotion gives to the {@link PromotionSlot}, which usually takes milliseconds, before it goes on without. */
+    private static final int RESERVING_SHARE = 10;
 
     private final Path order;
     private final ServerFiles files;
@@ -67,6 +60,10 @@ final class Promoting {
     Outcome within(Duration patience) {
         var deadline = waiting.deadline(patience);
         if (installation.isStandby()) {
+            var reserved = sql.ask(patience.dividedBy(RESERVING_SHARE), PromotionSlot::reserve);
+            if (reserved.toOptional().isEmpty()) {
+                LOG.warn("no slot keeps the WAL from before the promotion for absent members: {}", reserved.problem());
+            }
             try {
                 files.touch(order);
             } catch (IOException e) {
@@ -87,7 +84,7 @@ final class Promoting {
         if (installation.isStandby()) {
             wakeOnce();
             if (nextCheck.hasPassed()) {
-                sql.ask(ANSWER, Promoting::endReadersInTheWay);
+                new ReplayBlockers(sql, waiting).terminate("the promotion waits for WAL replay");
                 nextCheck = waiting.deadline(BETWEEN_CHECKS);
             }
             return false;
@@ -102,12 +99,6 @@ final class Promoting {
         if (!taken && !Files.exists(order)) {
             taken = true;
             postmaster.running().flatMap(processes::recovery).ifPresent(Signal.HUP::send);
-        }
-    }
-
-    private static boolean endReadersInTheWay(Connection connection) throws SQLException {
-        try (var statement = connection.createStatement()) {
-            return statement.execute(END_READERS_IN_THE_WAY);
         }
     }
 

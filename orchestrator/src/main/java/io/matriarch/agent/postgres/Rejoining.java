@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -56,11 +57,17 @@ final class Rejoining {
 
     Outcome follow(Upstream leader, ServerSettings settings, Programs programs) throws IOException {
         return switch (comparison.with(leader)) {
-            case Fit.CanStream() -> new Outcome.Done();
+            case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> new Outcome.Done();
             case Fit.WalRemoved(var why) -> new Outcome.Failed(why);
             case Fit.Foreign(var theirs) -> new Outcome.Failed(leader.instance() + " is of another system, " + theirs);
             case Fit.Unknown(var why) -> new Outcome.TimedOut(why);
-            case Fit.Untold() -> new Outcome.TimedOut("the end of the WAL here cannot be told");
+            case Fit.Untold _ -> {
+                // Any part of it may be missing on the leader.
+                var kept = keepTail(Lsn.ZERO, inspection.control().timeline());
+                yield kept instanceof Outcome.Done
+                        ? new Outcome.Failed("the WAL of this data directory cannot be read to its end")
+                        : kept;
+            }
             case Fit.Ahead(var there, var _) ->
                 new Outcome.TimedOut(leader.instance() + " is a standby itself, at " + there);
             case Fit.Diverged diverged -> rewind(diverged, leader, settings, programs);
@@ -81,10 +88,8 @@ final class Rejoining {
         if (!(kept instanceof Outcome.Done)) {
             return kept;
         }
-        // Crash recovery may run first, with what the configuration says.
-        installation.configure(settings, new StartAs.Primary());
-        var connection = installation.configuration(settings).connectionTo(leader);
-        var outcome = rewind.from(connection + " dbname=" + Configuration.SUPERUSER, programs);
+        installation.configure(settings, new StartAs.RewindTarget());
+        var outcome = rewindKeepingWal(diverged.forkedAt(), leader, settings, programs);
         if (outcome instanceof Outcome.Done) {
             wal.wasReplaced();
             installation.configure(settings, new StartAs.Standby(leader));
@@ -95,6 +100,30 @@ final class Rejoining {
                     leader.instance());
         }
         return outcome;
+    }
+
+    private Outcome rewindKeepingWal(Lsn fork, Upstream leader, ServerSettings settings, Programs programs)
+            throws IOException {
+        var control = inspection.control();
+        var aside = new DataReplacement(home.data(), files).fresh("wal");
+        try (var common = new RewindWal(home.data(), aside, files, fork, control.segmentBytes())) {
+            if (control.checkpoint().isAtLeast(fork)) {
+                // A checkpoint after the divergence may have removed the WAL of the last one before it.
+                try (var history = comparison.historyOf(leader)) {
+                    common.fetchOlder(history);
+                }
+            }
+            common.preserve();
+            var configuration = installation.configuration(settings);
+            var outcome = rewind.from(
+                    configuration.connectionTo(leader) + " dbname=" + Configuration.SUPERUSER,
+                    programs,
+                    configuration.restoreCommand().isPresent());
+            if (outcome instanceof Outcome.Done) {
+                common.putBack(inspection.control());
+            }
+            return outcome;
+        }
     }
 
     private boolean isReadyFor(Upstream leader) {
@@ -108,8 +137,11 @@ final class Rejoining {
     }
 
     private Outcome keepTail(Lsn fork) throws IOException {
+        return keepTail(fork, wal.history().current());
+    }
+
+    private Outcome keepTail(Lsn fork, Timeline timeline) throws IOException {
         var control = inspection.control();
-        var timeline = wal.history().current();
         return new Quarantine(home.quarantine(), files)
                 .keepTail(home.data(), timeline, fork, control.segmentBytes(), clock.instant());
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,7 +15,11 @@ import java.util.List;
  */
 final class Rewind {
 
-    private static final Duration LONGEST = Duration.ofHours(4);
+    /** How long it may go without using a processor or a disk. */
+    private static final Duration LONGEST_IDLE = Duration.ofMinutes(10);
+
+    private static final List<String> SOURCE_UNREACHABLE =
+            List.of("connection to server", "server closed the connection", "could not receive data from server");
 
     private final Commands commands;
     private final ServerFiles files;
@@ -37,21 +42,30 @@ final class Rewind {
         Files.deleteIfExists(marker);
     }
 
-    /** @param connection to a database of the leader, in libpq's form, without a password */
-    Outcome from(String connection, Programs programs) {
+    /**
+     * TimedOut, and the data directory as it was, where the leader became unreachable before anything was changed.
+     *
+     * @param connection to a database of the leader, in libpq's form, without a password
+     * @param restores whether the target has a restore_command for WAL that it has removed
+     */
+    Outcome from(String connection, Programs programs, boolean restores) {
         try {
             files.write(marker, "pg_rewind works on " + data + "\n");
             // Crash recovery comes first, in a single-user server, and that refuses to be a standby.
             Files.deleteIfExists(data.resolve("standby.signal"));
             Files.deleteIfExists(data.resolve("recovery.signal"));
-            var words = List.of(
+            var words = new ArrayList<>(List.of(
                     programs.of("pg_rewind").toString(),
                     "--target-pgdata=" + data,
                     "--source-server=" + connection,
-                    "--progress");
-            return switch (commands.run(words, LONGEST)) {
+                    "--progress"));
+            if (restores) {
+                words.add("--restore-target-wal");
+            }
+            return switch (commands.runWhileActive(words, LONGEST_IDLE, _ -> {})) {
                 case Commands.Ran.Exited exited -> ended(exited);
-                case Commands.Ran.TimedOut(var program) -> new Outcome.TimedOut(program + " took more than " + LONGEST);
+                case Commands.Ran.TimedOut(var program) ->
+                    new Outcome.TimedOut(program + " made no progress for " + LONGEST_IDLE);
                 case Commands.Ran.NotStarted(var why) -> {
                     forget();
                     yield new Outcome.Failed(why);
@@ -67,7 +81,12 @@ final class Rewind {
         if (exited.succeeded() || !hasTouchedAnything(said)) {
             forget();
         }
-        return exited.succeeded() ? new Outcome.Done() : new Outcome.Failed(lastLines(said));
+        if (exited.succeeded()) {
+            return new Outcome.Done();
+        }
+        var repeatable =
+                !hasTouchedAnything(said) && SOURCE_UNREACHABLE.stream().anyMatch(said::contains);
+        return repeatable ? new Outcome.TimedOut(lastLines(said)) : new Outcome.Failed(lastLines(said));
     }
 
     /** Before it says how much it has to copy, it only reads. */

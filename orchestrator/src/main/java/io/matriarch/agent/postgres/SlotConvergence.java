@@ -48,6 +48,12 @@ final class SlotConvergence {
      * @param primary whether the server accepts writes
      */
     static List<SqlStep> plan(InstanceId self, List<Member> members, List<Slot> present, boolean primary) {
+        return plan(self, members, present, primary, false);
+    }
+
+    /** @param promoted whether the {@link PromotionSlot} is there */
+    static List<SqlStep> plan(
+            InstanceId self, List<Member> members, List<Slot> present, boolean primary, boolean promoted) {
         // Whether it is to keep WAL, by name.
         var wanted = new LinkedHashMap<String, Boolean>();
         members.stream()
@@ -69,9 +75,15 @@ final class SlotConvergence {
         wanted.forEach((name, reserves) -> {
             var slot = with(name, present);
             if (slot.isEmpty() || (!isOfUse(slot.get(), reserves) && !slot.get().active())) {
+                if (promoted && primary && reserves) {
+                    steps.add(PromotionSlot.copyAs(name));
+                }
                 steps.add(create(name, reserves));
             }
         });
+        if (promoted) {
+            steps.add(PromotionSlot.drop());
+        }
         return steps;
     }
 

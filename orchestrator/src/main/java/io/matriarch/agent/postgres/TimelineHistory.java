@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Through which timelines a server came to the one it is on.
@@ -68,6 +69,28 @@ public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
                 || ancestors.stream()
                         .anyMatch(ancestor -> ancestor.timeline().equals(timeline)
                                 && ancestor.leftAt().isAtLeast(position));
+    }
+
+    /** The timeline whose file has that WAL segment: the newest that begins before the segment ends. */
+    Timeline timelineOfSegment(long segment, long segmentBytes) {
+        return ancestors.stream()
+                .filter(ancestor -> ancestor.leftAt().value() / segmentBytes > segment)
+                .map(Ancestor::timeline)
+                .findFirst()
+                .orElse(current);
+    }
+
+    /** The text of the history file of {@code timeline}; empty for a number that is not on the way to the current one. */
+    String textOf(Timeline timeline) {
+        if (!timeline.equals(current)
+                && ancestors.stream().noneMatch(ancestor -> ancestor.timeline().equals(timeline))) {
+            return "";
+        }
+        return ancestors.stream()
+                .filter(ancestor -> ancestor.timeline().compareTo(timeline) < 0)
+                .map(ancestor ->
+                        ancestor.timeline().value() + "\t" + ancestor.leftAt() + "\tno recovery target specified\n")
+                .collect(Collectors.joining());
     }
 
     /** Where the current timeline begins: 0/0 for the first. */

@@ -5,9 +5,13 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files in which the WAL of a data directory lies, and where it ends. */
@@ -15,6 +19,8 @@ final class WalFiles {
 
     /** How far before a position that was the end some time ago reading begins, so that a whole record lies before it. */
     private static final long RUN_UP_BYTES = 256 * 1024;
+
+    private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: ([0-9A-F]+/[0-9A-F]+)");
 
     private final Path data;
 
@@ -58,6 +64,36 @@ final class WalFiles {
         return String.format(Locale.ROOT, "%08X%08X%08X", timeline.value(), segment / perGroup, segment % perGroup);
     }
 
+    /** The number of a WAL segment by the name of its file; empty for any other name. */
+    static Optional<Long> segmentOf(String name, long segmentBytes) {
+        return name.matches("[0-9A-F]{24}")
+                ? Optional.of(Long.parseLong(name, 8, 16, 16) * ((1L << 32) / segmentBytes)
+                        + Long.parseLong(name, 16, 24, 16))
+                : Optional.empty();
+    }
+
+    /** The WAL segments in a directory, by name, with their numbers. */
+    static SortedMap<String, Long> segmentsIn(Path directory, long segmentBytes) throws IOException {
+        var segments = new TreeMap<String, Long>();
+        try (var entries = Files.newDirectoryStream(directory)) {
+            for (var entry : entries) {
+                var name = entry.getFileName().toString();
+                segmentOf(name, segmentBytes).ifPresent(number -> segments.put(name, number));
+            }
+        }
+        return segments;
+    }
+
+    /** Where recovery begins: after a base backup or a rewind the backup label says so, and pg_control does not. */
+    static Lsn recoveryStart(Path data, ControlFile control) throws IOException {
+        try {
+            var start = LABEL_START.matcher(Files.readString(data.resolve("backup_label")));
+            return start.find() ? Lsn.parse(start.group(1)) : control.redo();
+        } catch (NoSuchFileException noLabel) {
+            return control.redo();
+        }
+    }
+
     /** The past of a data directory. Without a file that tells it there are no ancestors: PostgreSQL takes it so, too. */
     static TimelineHistory historyOnDisk(Path data, Timeline byControl) throws IOException {
         var newest = newestOnDisk(data, byControl);
@@ -80,7 +116,8 @@ final class WalFiles {
                 var name = entry.getFileName().toString();
                 if (name.matches("[0-9A-F]{24}")) {
                     var timeline = new Timeline(Integer.parseInt(name.substring(0, 8), 16));
-                    var later = timeline.compareTo(newest) > 0 && Files.exists(historyOf(data, timeline));
+                    var later = timeline.compareTo(newest) > 0
+                            && historyOf(data, timeline).toFile().length() > 0;
                     newest = later ? timeline : newest;
                 }
             }

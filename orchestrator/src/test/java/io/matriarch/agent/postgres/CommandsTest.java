@@ -16,4 +16,14 @@ class CommandsTest {
                 .run(List.of("seq", "-f", "backup %g", "50000"), Duration.ofSeconds(30));
         assertThat(((Commands.Ran.Exited) ran).output().lines()).hasSize(50_000).startsWith("backup 1");
     }
+
+    @Test
+    void aProgramIsKilledForIdlenessAndNotForItsDuration() {
+        var commands = new Commands(OsAccount.ofThisProcess(), Path.of("/"));
+        var idle = Duration.ofMillis(300);
+        var busy = List.of("timeout", "1", "sh", "-c", "while :; do :; done");
+        assertThat(commands.runWhileActive(busy, idle, _ -> {})).isInstanceOf(Commands.Ran.Exited.class);
+        assertThat(commands.runWhileActive(List.of("sleep", "30"), idle, _ -> {}))
+                .isEqualTo(new Commands.Ran.TimedOut("sleep"));
+    }
 }

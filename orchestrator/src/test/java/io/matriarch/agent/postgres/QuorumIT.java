@@ -2,6 +2,8 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -240,6 +242,62 @@ class QuorumIT {
     }
 
     /** The first leads in {@code epoch}, all others stream from it under the names of that epoch. */
+    @Test
+    void aRecoveryConflictIsEndedOnlyOnceCommitsWaitForThatStandby() throws SQLException {
+        try (var herd = following(3, FIRST);
+                var blocker = herd.member(2).superuser();
+                var bystander = herd.member(2).superuser()) {
+            var standby = herd.member(2);
+            blocker.setAutoCommit(false);
+            blocker.createStatement().execute("SELECT * FROM writes");
+            bystander.setAutoCommit(false);
+            bystander.createStatement().execute("SELECT 1");
+            herd.member(1).execute("ALTER TABLE writes ADD remark text");
+            Eventually.within(Herd.LIMIT, () -> standby.report().replayIsBlocked());
+
+            var second = new Epoch(2);
+            var leader = upstream(herd, 1, second);
+            count(herd, 1, second, true, 2, 3);
+            Herd.assertDone(standby.server().follow(leader));
+            Herd.assertDone(herd.member(3).server().follow(leader));
+            Eventually.within(Herd.LIMIT, () -> acknowledges(herd, 1));
+            assertThat(standby.server().fitFor(leader))
+                    .as("the other standby acknowledges")
+                    .isEqualTo(new Fit.CanStream());
+
+            Herd.assertDone(herd.member(3).server().detach());
+            assertThat(acknowledges(herd, 1)).isFalse();
+            assertThat(standby.server().fitFor(leader)).isEqualTo(new Fit.BlocksCommits());
+            Herd.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
+            Eventually.within(Duration.ofSeconds(10), () -> acknowledges(herd, 1));
+            assertThat(blocker.isValid(5)).isFalse();
+            assertThat(bystander.isValid(5)).isTrue();
+        }
+    }
+
+    @Test
+    void aPausedReplayIsResumedForTheFirstCommitOfTheNextPrimary() {
+        try (var herd = following(3, FIRST)) {
+            var standby = herd.member(3);
+            standby.execute("SELECT pg_wal_replay_pause()");
+            herd.member(2).execute("SELECT pg_wal_replay_pause()");
+            assertThat(acknowledges(herd, 1)).isTrue();
+            Herd.assertDone(standby.server().detach());
+            Herd.assertDone(herd.member(2).server().converge());
+            Herd.assertDone(herd.member(1).server().stop(Herd.LIMIT));
+
+            var second = new Epoch(2);
+            var leader = upstream(herd, 2, second);
+            count(herd, 2, second, false, 3);
+            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            Herd.assertDone(standby.server().follow(leader));
+            assertThat(acknowledges(herd, 2)).isFalse();
+            assertThat(standby.server().fitFor(leader)).isEqualTo(new Fit.BlocksCommits());
+            Herd.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
+            Eventually.within(Duration.ofSeconds(10), () -> acknowledges(herd, 2));
+        }
+    }
+
     private static Herd following(int size, Epoch epoch) {
         var herd = Herd.of(size);
         try {

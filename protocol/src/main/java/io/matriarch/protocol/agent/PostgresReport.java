@@ -200,6 +200,16 @@ public record PostgresReport(
         return replay.filter(Replay::paused).isPresent();
     }
 
+    /** Whether it is a standby whose replay is paused, or waits for sessions in a recovery conflict. */
+    public boolean replayIsBlocked() {
+        return isReplayPaused() || startupIs(Startup.RECOVERY_CONFLICT);
+    }
+
+    /** Whether it is a standby whose startup process was seen doing that. */
+    public boolean startupIs(Startup doing) {
+        return replay.flatMap(Replay::startup).filter(doing::equals).isPresent();
+    }
+
     /** Whether some of its parameters count only after a restart. */
     public boolean waitsForRestart() {
         return parameters.filter(ParameterReport::waits).isPresent();
@@ -296,8 +306,28 @@ public record PostgresReport(
      *
      * @param paused whether somebody has told it to wait
      * @param upstreamEnd where the WAL of the server ended from which it streams, when that one last said so
+     * @param startup what its startup process was doing, when that is known
      */
-    public record Replay(boolean paused, Optional<Lsn> upstreamEnd) {}
+    public record Replay(
+            boolean paused,
+            Optional<Lsn> upstreamEnd,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Startup> startup) {
+
+        /** One that says nothing of its startup process. */
+        public Replay(boolean paused, Optional<Lsn> upstreamEnd) {
+            this(paused, upstreamEnd, Optional.empty());
+        }
+    }
+
+    /** What the startup process of a standby does, by its wait event. */
+    public enum Startup {
+        /** It applies WAL, or waits for {@code recovery_min_apply_delay}. */
+        APPLYING,
+        /** It waits for sessions with which the next record conflicts. */
+        RECOVERY_CONFLICT,
+        /** It has applied all WAL that is there. */
+        WAITING_FOR_WAL
+    }
 
     /**
      * A standby as its primary sees it ({@code pg_stat_replication}).

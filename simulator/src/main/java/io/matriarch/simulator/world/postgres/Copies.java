@@ -112,12 +112,12 @@ final class Copies {
                 done,
                 ended -> questions.fit(leader, fit -> {
                     switch (fit) {
-                        case Fit.CanStream() -> ended.accept(AgentSide.done());
+                        case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> ended.accept(AgentSide.done());
                         case Fit.WalRemoved(var why) -> ended.accept(AgentSide.failed(why));
                         case Fit.Foreign(var theirs) ->
                             ended.accept(AgentSide.failed(leader.instance() + " is of another system, " + theirs));
                         case Fit.Unknown(var why) -> ended.accept(AgentSide.timedOut(why));
-                        case Fit.Untold() -> ended.accept(AgentSide.timedOut("the end of the WAL here cannot be told"));
+                        case Fit.Untold _ -> ended.accept(AgentSide.failed("the end of the WAL here cannot be told"));
                         case Fit.Ahead _ ->
                             ended.accept(AgentSide.timedOut(leader.instance() + " is a standby itself"));
                         case Fit.Diverged _ -> quarantine(() -> recover(leader, ended), ended);
@@ -155,7 +155,7 @@ final class Copies {
             data.checkpointTimeline = data.branch.timeline;
             questions.ask(leader, answer -> {
                 switch (answer) {
-                    case Questions.Answer.None(var why) -> ended.accept(AgentSide.failed("pg_rewind: error: " + why));
+                    case Questions.Answer.None(var why) -> ended.accept(AgentSide.timedOut("pg_rewind: error: " + why));
                     case Questions.Answer.Value(var source) -> rewind(data, source, ended);
                 }
             });
@@ -164,7 +164,7 @@ final class Copies {
 
     private void rewind(Data data, Server source, Consumer<WorkResult> ended) {
         if (source.isExhausted()) {
-            ended.accept(AgentSide.failed("pg_rewind: error: sorry, too many clients already"));
+            ended.accept(AgentSide.timedOut("pg_rewind: error: sorry, too many clients already"));
             return;
         }
         if (data.checkpointTimeline.equals(source.data().checkpointTimeline)) {
@@ -177,7 +177,7 @@ final class Copies {
         var reading = (long) (takes * READING);
         transfer(source, reading, problem -> {
             if (problem.isPresent()) {
-                ended.accept(AgentSide.failed("pg_rewind: error: " + problem.get()));
+                ended.accept(AgentSide.timedOut("pg_rewind: error: " + problem.get()));
             } else {
                 copyChanged(data, source, takes - reading, ended);
             }

@@ -83,7 +83,13 @@ final class Questions {
         ownEnd(known -> ask(
                 leader,
                 answer -> then.accept(
-                        known || answer instanceof Answer.None ? judged(leader, answer) : new Fit.Untold())));
+                        known || answer instanceof Answer.None
+                                ? judged(leader, answer)
+                                : new Fit.Untold(isRecovering()))));
+    }
+
+    private boolean isRecovering() {
+        return agent.server.phase() == Server.Phase.STARTING && !agent.server.isHung();
     }
 
     /** Asks the server when it runs, and reads the WAL on disk when it does not. */

@@ -1,0 +1,46 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import java.time.Duration;
+
+/**
+ * A synchronous standby whose replay is paused or in a recovery conflict starts no WAL receiver, so it acknowledges nothing to a new
+ * primary. Its replay is unblocked when, and only when, the primary has too few other standbys to commit.
+ */
+final class BlockedReplay {
+
+    /** Most conflicts end by themselves, and other standbys have connected by then. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    private static final Duration ASK_AGAIN = Duration.ofMillis(1_500);
+
+    /** One that streams acknowledges, unless it still does so under the name of an earlier epoch. */
+    private static final Duration ASK_AGAIN_WHILE_STREAMING = Duration.ofSeconds(5);
+
+    private BlockedReplay() {}
+
+    /** @return whether a work was begun */
+    static boolean pursue(Turn turn, Upstream leader) {
+        if (leader.epoch().isEmpty()
+                || !turn.server.seen().replayIsBlocked()
+                || turn.server.following().filter(leader::equals).isEmpty()
+                || turn.duty.side().isPresent()
+                || !turn.isDue(turn.server.appliedNanos() + GRACE.toNanos())) {
+            return false;
+        }
+        if (turn.repair.fit().filter(Fit.BlocksCommits.class::isInstance).isPresent()) {
+            turn.repair = turn.repair.unfitted();
+            turn.serve(new ServerWork.Follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
+            return true;
+        }
+        var pause = Following.isStreamingFrom(turn, leader) ? ASK_AGAIN_WHILE_STREAMING : ASK_AGAIN;
+        if (!turn.isDue(turn.server.blockCheckedNanos() + pause.toNanos())) {
+            return false;
+        }
+        turn.server = turn.server.with(d -> d.blockCheckedNanos = turn.now);
+        turn.serve(new ServerWork.CheckFit(leader));
+        return true;
+    }
+}

@@ -1,0 +1,37 @@
+package io.matriarch.agent.postgres;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+
+/** Asks the pgBackRest repository whether it has a WAL segment. */
+record WalArchive(Commands commands, BackrestFiles backrest) {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The exit code of archive-get for a file that the repository does not have. */
+    private static final int NOT_FOUND = 1;
+
+    /**
+     * Whether restore_command is worth trying for that segment. A bucket that does not answer is, for the alternative is a base backup;
+     * a directory that cannot be read is the repository of another host.
+     */
+    boolean mayHave(String segment, ServerSettings settings) throws IOException {
+        var backups = settings.cluster().around().backups();
+        if (backups.isEmpty()) {
+            return false;
+        }
+        var copy = backrest.directory().resolve("probed-segment");
+        try {
+            var words = backrest.command(settings, "--log-level-console=off", "archive-get", segment, copy.toString());
+            var bucket = backups.get().s3().isPresent();
+            return switch (commands.run(words, PATIENCE)) {
+                case Commands.Ran.Exited exited -> exited.succeeded() || (bucket && exited.code() != NOT_FOUND);
+                case Commands.Ran.TimedOut _ -> bucket;
+                case Commands.Ran.NotStarted _ -> false;
+            };
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Standbys and former primaries that need WAL which checkpoints remove. No WAL is kept beyond what slots and recovery need. */
+class RejoinIT {
+
+    private static final Map<String, String> KEEPS_NOTHING =
+            Map.of("wal_keep_size", "0", "wal_recycle", "off", "wal_init_zero", "off");
+
+    /** The redo position of the last common checkpoint lies some segments before its record, and only the crashed primary has them. */
+    @Test
+    void aCrashedBusyPrimaryKeepsTheWalThatItReplaysAfterTheRewind() {
+        try (var herd = herd(ClusterSettings.defaults())) {
+            diverge(herd);
+            herd.member(2)
+                    .execute(
+                            "SELECT pg_drop_replication_slot('pg_herd_1')",
+                            "SELECT pg_create_physical_replication_slot('pg_herd_1', true)",
+                            "CHECKPOINT");
+            Herd.assertDone(herd.member(1).server().kill());
+            rewindsAndStreams(herd);
+        }
+    }
+
+    @Test
+    void theNewPrimaryKeepsTheWalThatTheShutdownOfTheFormerHasRemoved() {
+        try (var herd = herd(ClusterSettings.defaults())) {
+            diverge(herd);
+            assertThat(herd.member(2).query("SELECT string_agg(slot_name, ',') FROM pg_replication_slots"))
+                    .isEqualTo("pg_herd_1");
+            var common = herd.member(1).query("SELECT pg_walfile_name(checkpoint_lsn) FROM pg_control_checkpoint()");
+            Herd.assertDone(herd.member(1).server().stop(Herd.LIMIT));
+            assertThat(herd.member(1).home().data().resolve("pg_wal").resolve(common))
+                    .doesNotExist();
+            rewindsAndStreams(herd);
+        }
+    }
+
+    @Test
+    void walThatRecoveryLacksAndNoServerHasIsFoundOutWhileTheStandbyStarts() throws IOException {
+        try (var herd = herd(ClusterSettings.defaults())) {
+            diverge(herd);
+            var former = herd.member(1);
+            var leader = herd.member(2);
+            var redo = former.query("SELECT redo_wal_file FROM pg_control_checkpoint()");
+            leader.execute("SELECT pg_drop_replication_slot('pg_herd_1')", "CHECKPOINT");
+            Herd.assertDone(former.server().kill());
+            Herd.assertDone(former.server().rewindTo(leader.asUpstream()));
+            var second = "%s%08X".formatted(redo.substring(0, 16), Long.parseLong(redo.substring(16), 16) + 1);
+            Files.delete(former.home().data().resolve("pg_wal").resolve(second));
+
+            assertThat(former.server().fitFor(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
+            Herd.assertDone(former.server().startStandby(leader.asUpstream()));
+            assertThat(former.server().fitFor(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
+        }
+    }
+
+    @Test
+    void aStandbyFetchesFromTheArchiveWhatTheLeaderHasRemovedAcrossAPromotion() throws IOException {
+        var repository = Files.createTempDirectory("repository-");
+        Herd.account().own(repository);
+        var shared = new BackupSpec(Optional.of(repository.toString()), 2, false);
+        try (var herd =
+                herd(3, ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(shared))))) {
+            var first = herd.member(1);
+            var leader = herd.member(2);
+            var standby = herd.member(3);
+            Herd.assertDone(new Backrest(first.home(), Herd.account(), Ticker.system())
+                    .take(first.settings(), BackupType.FULL, _ -> {}));
+            herd.awaitStreaming(3, 1);
+            Herd.assertDone(standby.server().stop(Herd.LIMIT));
+            writeSegments(first, 2);
+            awaitArchived(first);
+            herd.awaitStreaming(2, 1);
+            Herd.assertDone(first.server().kill());
+            Herd.assertDone(leader.server().promote(Herd.LIMIT));
+            Herd.assertDone(leader.server().converge());
+            writeSegments(leader, 2);
+            awaitArchived(leader);
+            leader.execute(
+                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots", "CHECKPOINT", "CHECKPOINT");
+            Herd.assertDone(leader.server().converge());
+
+            // A segment of its base backup is archived by the first checkpoint, and removed by a later one.
+            awaitArchived(leader);
+            leader.execute("CHECKPOINT");
+            assertThat(standby.server().fitFor(leader.asUpstream())).isEqualTo(new Fit.InArchive());
+            Herd.assertDone(standby.server().startStandby(leader.asUpstream().after(CatchUp.RESTORE_FROM_ARCHIVE)));
+            herd.awaitStreaming(3, 2);
+            assertThat(standby.query("SELECT count(*) FROM t")).isEqualTo("4");
+            Herd.assertDone(standby.server().converge());
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(standby.query("SHOW restore_command")).isEmpty());
+
+            // pg_rewind finds there what both servers have removed.
+            Herd.assertDone(standby.server().promote(Herd.LIMIT));
+            Herd.assertDone(standby.server().converge());
+            standby.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+            writeSegments(standby, 1);
+            standby.execute("CHECKPOINT");
+            leader.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+            var common = leader.query("SELECT pg_walfile_name(checkpoint_lsn) FROM pg_control_checkpoint()");
+            writeSegments(leader, 2);
+            awaitArchived(leader);
+            Herd.assertDone(leader.server().stop(Herd.LIMIT));
+            assertThat(leader.home().data().resolve("pg_wal").resolve(common)).doesNotExist();
+            assertThat(standby.home().data().resolve("pg_wal").resolve(common)).doesNotExist();
+            Herd.assertDone(leader.server().rewindTo(standby.asUpstream()));
+        } finally {
+            new ServerFiles(Herd.account()).deleteTree(repository);
+        }
+    }
+
+    @Test
+    void aFormerPrimaryWhoseWalCannotBeReadIsKeptInQuarantineAndLeftToAClone() throws IOException {
+        try (var herd = Herd.streaming(2)) {
+            var former = herd.member(1);
+            var redo = former.query("SELECT redo_wal_file FROM pg_control_checkpoint()");
+            Herd.assertDone(former.server().kill());
+            Herd.assertDone(herd.member(2).server().promote(Herd.LIMIT));
+            Files.write(former.home().data().resolve("pg_wal").resolve(redo), new byte[16 << 20]);
+
+            assertThat(former.server().fitFor(herd.member(2).asUpstream())).isEqualTo(new Fit.Untold(false));
+            assertThat(former.server().rewindTo(herd.member(2).asUpstream())).isInstanceOf(Outcome.Failed.class);
+            assertThat(former.home().quarantine()).isNotEmptyDirectory();
+        }
+    }
+
+    private static Herd herd(ClusterSettings settings) {
+        return herd(2, settings);
+    }
+
+    private static Herd herd(int size, ClusterSettings settings) {
+        var herd = Herd.of(
+                size,
+                "",
+                Herd.declared(settings, 5432, List.of(), List.of(), new TreeMap<>(KEEPS_NOTHING)),
+                new TreeMap<>());
+        try {
+            herd.bootstrap(1);
+            herd.member(1).execute("CREATE TABLE t (a text)");
+            for (var seq = 2; seq <= size; seq++) {
+                herd.join(seq, 1);
+            }
+            return herd;
+        } catch (RuntimeException | AssertionError e) {
+            herd.close();
+            throw e;
+        }
+    }
+
+    /** A checkpoint spans three segments; then the second is promoted, and both write. */
+    private static void diverge(Herd herd) {
+        var first = herd.member(1);
+        var next = herd.member(2);
+        checkpointBesideWrites(first);
+        writeSegments(first, 1);
+        herd.awaitStreaming(2, 1);
+        Herd.assertDone(next.server().promote(Herd.LIMIT));
+        Herd.assertDone(next.server().checkpoint());
+        Herd.assertDone(next.server().converge());
+        next.execute("INSERT INTO t VALUES ('new')", "CHECKPOINT");
+        first.execute("INSERT INTO t VALUES ('lost')");
+    }
+
+    /** The checkpoint of a backup is spread over minutes, until its completion target is lowered. */
+    private static void checkpointBesideWrites(Herd.Animal primary) {
+        primary.execute("CREATE TABLE dirty AS SELECT generate_series(1, 100000)");
+        var before = primary.log().length();
+        var spread = CompletableFuture.runAsync(() -> primary.execute("SELECT pg_backup_start('spread')"));
+        Eventually.within(Herd.LIMIT, () -> primary.log().substring(before).contains("checkpoint starting"));
+        writeSegments(primary, 3);
+        primary.execute("ALTER SYSTEM SET checkpoint_completion_target = 0", "SELECT pg_reload_conf()");
+        spread.join();
+        assertThat(primary.query(
+                        "SELECT checkpoint_lsn - redo_lsn > 2 * 16 * 1024 * 1024 FROM pg_control_checkpoint()"))
+                .isEqualTo("t");
+    }
+
+    private static void rewindsAndStreams(Herd herd) {
+        var former = herd.member(1);
+        var leader = herd.member(2).asUpstream();
+        assertThat(former.server().fitFor(leader)).isInstanceOf(Fit.Diverged.class);
+        Herd.assertDone(former.server().rewindTo(leader));
+        Herd.assertDone(former.server().startStandby(leader));
+        herd.awaitStreaming(1, 2);
+        assertThat(former.query("SELECT string_agg(a, ',') FROM t WHERE a <> 'segment'"))
+                .isEqualTo("new");
+        assertThat(former.query("SHOW wal_keep_size")).isEqualTo("0");
+    }
+
+    private static void writeSegments(Herd.Animal primary, int number) {
+        for (var i = 0; i < number; i++) {
+            primary.execute("INSERT INTO t VALUES ('segment')", "SELECT pg_switch_wal()");
+        }
+    }
+
+    private static void awaitArchived(Herd.Animal primary) {
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(primary.query(
+                                "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"))
+                        .isEqualTo("0"));
+    }
+}
