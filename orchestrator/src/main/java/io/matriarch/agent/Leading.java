@@ -109,7 +109,7 @@ final class Leading {
                 && Acknowledgements.areReady(turn, goal)
                 && turn.mayTry()
                 && turn.isGuarded()) {
-            turn.serve(new ServerWork.Promote(turn.timings().promotion()));
+            turn.serve(new ServerWork.Promote(turn.timings().promotion(), goal.timeline()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,7 +25,13 @@ public sealed interface ServerWork {
 
     record StartAlone() implements ServerWork {}
 
-    record Promote(Duration patience) implements ServerWork {}
+    /** @param timeline the least number that its timeline may have */
+    record Promote(Duration patience, Optional<Timeline> timeline) implements ServerWork {
+
+        public Promote(Duration patience) {
+            this(patience, Optional.empty());
+        }
+    }
 
     record Follow(Upstream leader) implements ServerWork {}
 

@@ -25,7 +25,8 @@ final class ServerWorker {
             case ServerWork.StartPrimary() -> plain(server.startPrimary());
             case ServerWork.StartStandby(var leader) -> plain(server.startStandby(leader));
             case ServerWork.StartAlone() -> plain(server.startAlone());
-            case ServerWork.Promote(var patience) -> plain(server.promote(patience));
+            case ServerWork.Promote(var patience, var timeline) ->
+                plain(timeline.map(least -> server.promote(patience, least)).orElseGet(() -> server.promote(patience)));
             case ServerWork.Follow(var leader) -> plain(server.follow(leader));
             case ServerWork.Detach() -> plain(server.detach());
             case ServerWork.Count(var epoch, var standbys, var first) -> {

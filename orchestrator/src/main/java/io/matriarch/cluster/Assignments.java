@@ -9,9 +9,11 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.TimelineNumbers;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import java.util.List;
 import java.util.Optional;
 
@@ -143,7 +145,13 @@ public final class Assignments {
                 notBefore,
                 Optional.of(quorum).filter(_ -> state.isQuorum()),
                 Optional.empty(),
-                state.upstream());
+                state.upstream(),
+                leastTimeline());
+    }
+
+    /** No promotion takes less than 2. */
+    private Optional<Timeline> leastTimeline() {
+        return TimelineNumbers.reserved(state).filter(timeline -> timeline.value() > 2);
     }
 
     private Assignment.Follow follow(Epoch epoch, InstanceId leader, boolean ready) {

@@ -176,7 +176,7 @@ public final class PledgedStandbys {
     }
 
     /**
-     * Two leaders that fork off without knowing of each other give their timelines the same number. Who was counted by the last one, or was seen
+     * A promotion by hand or a restore may take a timeline number that another leader has. Who was counted by the last one, or was seen
      * streaming from it, has its WAL; of anybody else the number says nothing.
      */
     static boolean mayBeOfAnotherFork(ClusterState state, Observations seen, InstanceId id, StandbyRecord standbys) {

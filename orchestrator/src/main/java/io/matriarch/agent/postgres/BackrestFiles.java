@@ -122,11 +122,15 @@ record BackrestFiles(Home home) {
 
     /**
      * PostgreSQL's archive_command. Where pgBackRest is missing, or room for more, WAL is let go, for the same reason as above; the agent says
-     * that nothing is archived.
+     * that nothing is archived. An empty file is the placeholder of a skipped timeline ({@link HistoryFiles}): it does not replace a history
+     * that the archive has of that number.
      */
     String archiveCommand(ServerSettings settings) {
-        return "if command -v %s >/dev/null && [ ! -e %s ]; then exec %s --config=%s --stanza=%s archive-push \"%%p\"; fi"
-                .formatted(PROGRAM, quoted(full()), PROGRAM, quoted(configuration()), stanza(settings));
+        var program = "%s --config=%s --stanza=%s".formatted(PROGRAM, quoted(configuration()), stanza(settings));
+        return ("if command -v %1$s >/dev/null && [ ! -e %2$s ]; then"
+                        + " if [ ! -s \"%%p\" ] && %3$s archive-get %%f %4$s; then exit 0; fi;"
+                        + " exec %3$s archive-push \"%%p\"; fi")
+                .formatted(PROGRAM, quoted(full()), program, quoted(directory().resolve("probed-history")));
     }
 
     /**

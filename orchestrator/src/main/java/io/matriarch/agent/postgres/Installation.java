@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -220,11 +219,8 @@ final class Installation {
     }
 
     private Optional<Timeline> newestTimeline() {
-        try (var files = Files.list(home.data().resolve("pg_wal"))) {
-            return files.flatMap(file ->
-                            TimelineHistory.timelineOf(file.getFileName().toString()).stream())
-                    .max(Comparator.naturalOrder())
-                    .or(() -> Optional.of(TimelineHistory.first().current()));
+        try {
+            return Optional.of(new HistoryFiles(home.data(), files).newest());
         } catch (IOException | UncheckedIOException unreadable) {
             LOG.warn("the timeline of {} cannot be told: {}", home.data(), unreadable.toString());
             return Optional.empty();

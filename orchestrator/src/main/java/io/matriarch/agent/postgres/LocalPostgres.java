@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.Origin;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
@@ -56,6 +57,7 @@ public final class LocalPostgres implements PostgresServer {
     private final DataReplacement replacement;
     private final BackrestRestore restore;
     private final OwnWal wal;
+    private final HistoryFiles histories;
     private final Comparison comparison;
     private final Rejoining rejoining;
     private final Sql working;
@@ -110,6 +112,7 @@ public final class LocalPostgres implements PostgresServer {
         replacement = new DataReplacement(home.data(), files);
         restore = new BackrestRestore(home, account, inspection);
         wal = new OwnWal(home.data(), inspection, postmaster, waiting);
+        histories = new HistoryFiles(home.data(), files);
         comparison = new Comparison(
                 () -> this.settings,
                 inspection,
@@ -119,7 +122,7 @@ public final class LocalPostgres implements PostgresServer {
                         .flatMap(process -> working.ask(ANSWER, this::look).toOptional()),
                 new RecoveryProgress(postmaster, processes, waiting),
                 new WalArchive(commands, new BackrestFiles(home)),
-                new HistoryFiles(home.data(), files),
+                histories,
                 ticker);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
         observing = new Sql(() -> superuser(Configuration.SUPERUSER), ticker);
@@ -251,6 +254,7 @@ public final class LocalPostgres implements PostgresServer {
             }
             parameters.primaryHas(inspection.control().settings());
             installation.forgetSocketLock(settings);
+            histories.dropUnusedPlaceholders();
             answered = false;
             endedOnPurpose = false;
             working.hangUp();
@@ -272,6 +276,7 @@ public final class LocalPostgres implements PostgresServer {
             if (!installation.isStandby()) {
                 return new Outcome.Failed("it is no standby");
             }
+            histories.dropUnusedPlaceholders();
             installation.configure(settings, new StartAs.Standby(leader, true));
             postmaster.signal(Signal.HUP);
             if (leader.catchUp() == CatchUp.UNBLOCK_REPLAY) {
@@ -315,6 +320,18 @@ public final class LocalPostgres implements PostgresServer {
         contents = null; // a standby was brought to what is declared without its roles and databases
         return new Promoting(home.data(), files, installation, postmaster, processes, working, waiting)
                 .within(patience);
+    }
+
+    @Override
+    public Outcome promote(Duration patience, Timeline least) {
+        try {
+            if (installation.isStandby()) {
+                histories.skipTo(least, wal.history());
+            }
+        } catch (IOException e) {
+            return new Outcome.Failed("timeline history files cannot be written: " + e.getMessage());
+        }
+        return promote(patience);
     }
 
     @Override

@@ -93,6 +93,11 @@ public interface PostgresServer extends AutoCloseable {
      */
     Outcome promote(Duration patience);
 
+    /** The same, onto a timeline whose number is {@code least} or higher; a server that cannot choose it takes the next that it knows to be free. */
+    default Outcome promote(Duration patience, Timeline least) {
+        return promote(patience);
+    }
+
     /**
      * Fast shutdown, after which every process is gone; immediate, then killed, when {@code patience} runs out. A standby that
      * does not take its WAL may not hold it up.

@@ -1,7 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
@@ -10,6 +8,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Promotes a running standby, by the promote file and SIGUSR1.

@@ -13,7 +13,6 @@ import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

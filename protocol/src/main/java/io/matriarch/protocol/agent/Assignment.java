@@ -11,6 +11,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
@@ -38,6 +39,7 @@ public sealed interface Assignment {
      * @param quorum whose acknowledgements each write needs; absent in durability mode async
      * @param restored the restore whose data it has to lead with: that takes the place of what is there first
      * @param upstream whom to follow as the leader of a standby cluster: then hold the key, and accept no writes at all
+     * @param timeline the least timeline number that a promotion may take; absent where any will do
      */
     record Lead(
             Epoch epoch,
@@ -46,8 +48,21 @@ public sealed interface Assignment {
             Optional<Lsn> notBefore,
             Optional<Quorum> quorum,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<OperationId> restored,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline)
             implements Assignment {
+
+        /** One whose promotion takes the next timeline number that its server knows to be free. */
+        public Lead(
+                Epoch epoch,
+                boolean mayInitialize,
+                Optional<SystemIdentifier> system,
+                Optional<Lsn> notBefore,
+                Optional<Quorum> quorum,
+                Optional<OperationId> restored,
+                Optional<UpstreamSpec> upstream) {
+            this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, Optional.empty());
+        }
 
         /** Lead a cluster that is nobody's standby, with the data that is there. */
         public Lead(
@@ -66,7 +81,7 @@ public sealed interface Assignment {
 
         /** The same with data that was restored. */
         public Lead with(Optional<OperationId> restore) {
-            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restore, upstream);
+            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restore, upstream, timeline);
         }
     }
 

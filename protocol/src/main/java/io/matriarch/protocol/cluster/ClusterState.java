@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * @param rollout set while changed parameters are brought to all instances
  * @param former the system of the cluster that had this name before, whose data were deleted: backups of it may be left
  * @param upstream whom the leader follows in a standby cluster; absent once it was decided that the cluster accepts writes of its own
+ * @param spentTimeline the highest timeline number that a server may have taken, while that is above the leader's ({@link TimelineNumbers})
  */
 public record ClusterState(
         ClusterName name,
@@ -48,7 +50,46 @@ public record ClusterState(
         Optional<Removal> removal,
         StandbySet standbys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Rollout> rollout,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline) {
+
+    /** One in which no timeline number above the leader's is spent. */
+    public ClusterState(
+            ClusterName name,
+            Lifecycle lifecycle,
+            ClusterSettings settings,
+            SortedMap<InstanceId, InstanceState> instances,
+            Epoch epoch,
+            Optional<Leadership> leader,
+            Optional<LeadershipChange> change,
+            Optional<Suspicion> suspicion,
+            Optional<Standstill> standstill,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<SystemIdentifier> former,
+            Optional<Removal> removal,
+            StandbySet standbys,
+            Optional<Rollout> rollout,
+            Optional<UpstreamSpec> upstream) {
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                Optional.empty());
+    }
 
     public ClusterState {
         instances = Collections.unmodifiableSortedMap(new TreeMap<>(instances));
@@ -77,7 +118,7 @@ public record ClusterState(
 
     /** The state after {@code event}: the one fold of the system. */
     public ClusterState evolve(ClusterEvent event) {
-        return Evolution.of(this, event);
+        return TimelineNumbers.after(this, event, Evolution.of(this, event));
     }
 
     /** The instance with that id, when it belongs to the cluster. */

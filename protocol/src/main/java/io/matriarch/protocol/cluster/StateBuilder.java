@@ -30,6 +30,7 @@ final class StateBuilder {
     private StandbySet standbys;
     private Optional<Rollout> rollout;
     private Optional<UpstreamSpec> upstream;
+    private Optional<Timeline> spentTimeline;
 
     StateBuilder(ClusterState from) {
         name = from.name();
@@ -48,6 +49,7 @@ final class StateBuilder {
         standbys = from.standbys();
         rollout = from.rollout();
         upstream = from.upstream();
+        spentTimeline = from.spentTimeline();
     }
 
     StateBuilder lifecycle(Lifecycle next) {
@@ -190,6 +192,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder spentTimeline(Optional<Timeline> next) {
+        spentTimeline = next;
+        return this;
+    }
+
     ClusterState build() {
         return new ClusterState(
                 name,
@@ -207,6 +214,7 @@ final class StateBuilder {
                 removal,
                 standbys,
                 rollout,
-                upstream);
+                upstream,
+                spentTimeline);
     }
 }

@@ -167,6 +167,33 @@ class ClusterStateTest {
     }
 
     @Test
+    void countsTimelinesOnAndSkipsTheNumberOfAnAbortedFailover() {
+        var first = running().evolve(failover("op-8", 2));
+        assertThat(TimelineNumbers.reserved(first)).contains(new Timeline(2));
+
+        var second = first.evolve(abandoned("op-8")).evolve(failover("op-9", 3));
+        assertThat(TimelineNumbers.reserved(second)).contains(new Timeline(3));
+
+        var completed = second.evolve(
+                new FailoverCompleted(new OperationId("op-9"), new Epoch(3), SECOND, new Timeline(3), List.of(), T));
+        assertThat(completed.spentTimeline()).isEmpty();
+        assertThat(TimelineNumbers.reserved(completed)).isEmpty();
+        assertThat(TimelineNumbers.reserved(completed.evolve(failover("op-10", 4))))
+                .contains(new Timeline(4));
+    }
+
+    @Test
+    void remembersASpentTimelineWhileALeaderGoesOnBelowIt() {
+        var ledOn = running()
+                .evolve(failover("op-8", 2))
+                .evolve(abandoned("op-8"))
+                .evolve(failover("op-9", 3))
+                .evolve(new FailoverCompleted(
+                        new OperationId("op-9"), new Epoch(3), FIRST, new Timeline(1), List.of(), T));
+        assertThat(TimelineNumbers.reserved(ledOn.evolve(failover("op-10", 4)))).contains(new Timeline(3));
+    }
+
+    @Test
     void givesAChangeUpOnlyByItsOwnOperation() {
         var started = running().evolve(failover("op-9", 2));
 

@@ -109,6 +109,7 @@ public final class Checkers implements History.Listener {
                 new InactionIsExplained(scene, verdicts),
                 new EventsSayWhatIsSo(scene, verdicts),
                 new CopiesAreTheLastResort(scene, verdicts),
+                new PromotionsShareNoTimeline(verdicts),
                 new AgentsAreNeverMissing(scene, verdicts),
                 new KillsHaveCauses(scene, verdicts),
                 new WritableOnlyUnderAuthority(scene, windows, vouches, revocations, verdicts),

@@ -1,7 +1,6 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.agent.ServerWork;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
@@ -31,8 +30,6 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
     private final Verdicts verdicts;
     private final Set<InstanceId> used = new TreeSet<>();
     private final Set<InstanceId> rewinding = new TreeSet<>();
-    /** Who was told last of a leader that counts, which may be a standby yet: PostgreSQL takes WAL from it either way. */
-    private final Set<InstanceId> counted = new TreeSet<>();
 
     DataIsNeverDeletedUnreplaced(Scene scene, Verdicts verdicts) {
         this.scene = scene;
@@ -69,19 +66,10 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
                                 .formatted(discarded.instance(), discarded.from(), discarded.to()));
             }
         } else if (happening instanceof ForksMixed(var instance, var upstream, var timeline)) {
-            if (counted.contains(instance)) {
-                verdicts.excused(
-                        Invariant.DATA_IS_NEVER_DELETED_UNREPLACED, "standby in quorum mode that connected by itself");
-            } else {
-                violated(
-                        atNanos,
-                        "%s writes WAL of %s over its own, which is of another timeline %s"
-                                .formatted(instance, upstream, timeline));
-            }
-        } else if (happening instanceof WorkBegun(var instance, ServerWork.Follow(var upstream), var _)) {
-            told(instance, upstream);
-        } else if (happening instanceof WorkBegun(var instance, ServerWork.StartStandby(var upstream), var _)) {
-            told(instance, upstream);
+            violated(
+                    atNanos,
+                    "%s writes WAL of %s over its own, which is of another timeline %s"
+                            .formatted(instance, upstream, timeline));
         } else if (happening instanceof FaultBegan fault) {
             used.removeIf(fault::takesDataOf);
         } else if (happening instanceof WorkBegun(var instance, ServerWork.Initialize _, var _)) {
@@ -100,14 +88,6 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
                 .anyMatch(trouble -> trouble.fault() instanceof Fault.VolumeSwapped
                         && trouble.hits(instance)
                         && trouble.endedNanos() > atNanos);
-    }
-
-    private void told(InstanceId instance, Upstream upstream) {
-        if (upstream.epoch().isPresent() && !upstream.onlyAsPrimary()) {
-            counted.add(instance);
-        } else {
-            counted.remove(instance);
-        }
     }
 
     private boolean isToBeDeleted(InstanceId instance) {

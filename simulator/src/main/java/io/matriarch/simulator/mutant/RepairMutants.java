@@ -41,6 +41,12 @@ final class RepairMutants {
                         Invariant.NO_FLAPPING,
                         mapArgument("agent.Following#start", "agent.Turn#serve", 0, HOOKS + "aCopy")),
                 repair(
+                        "timeline-number-shared",
+                        "a candidate takes the next timeline number that its own server knows to be free",
+                        kept("ahead-on-another-fork"),
+                        Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
+                        alwaysReturn("cluster.Assignments#leastTimeline", EMPTY)),
+                repair(
                         "empty-database-for-lost-data",
                         "a leader that finds no data makes an empty database",
                         kept("leader-comes-back-without-its-data"),

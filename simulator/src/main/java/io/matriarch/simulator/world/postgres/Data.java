@@ -43,6 +43,9 @@ final class Data {
     /** The newest of which a history file is known. */
     Timeline newest;
 
+    /** The highest number that has an empty history file for the next promotion to skip; 0 for none. */
+    private int placeholder;
+
     private Data(SystemIdentifier system, Branch branch, long end, Slots slots) {
         this.slots = slots;
         this.system = system;
@@ -126,9 +129,17 @@ final class Data {
         newest = newest.compareTo(other) < 0 ? other : newest;
     }
 
+    void skipTo(Timeline least) {
+        placeholder = Math.max(placeholder, least.value() - 1);
+    }
+
+    void dropUnusedPlaceholders() {
+        placeholder = 0;
+    }
+
     /** It was promoted, and has forked off. */
     void fork(InstanceId by) {
-        newest = new Timeline(newest.value() + 1);
+        newest = new Timeline(Math.max(newest.value(), placeholder) + 1);
         branch = branch.fork(flushed, newest, by);
         standby = false;
     }

@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.WalKeeping;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.Happening;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -80,6 +81,7 @@ final class Lifecycle {
                 return;
             }
             data.standby |= role != Role.PRIMARY;
+            data.dropUnusedPlaceholders();
             agent.answered = false;
             agent.endedOnPurpose = false;
             agent.forgetEnd();
@@ -131,6 +133,7 @@ final class Lifecycle {
                 return;
             }
             server.configure(Parameters.of(settings));
+            data.dropUnusedPlaceholders();
             toldToFollow(leader);
             if (server.isRunning()) {
                 server.receiver.follow(leader);
@@ -179,7 +182,11 @@ final class Lifecycle {
 
     // Promotion
 
-    void promote(Duration patience, Consumer<WorkResult> done) {
+    void promote(Duration patience, Optional<Timeline> least, Consumer<WorkResult> done) {
+        var data = agent.disk.data();
+        if (data != null && data.standby) {
+            least.ifPresent(data::skipTo);
+        }
         if (server.isWritable() && !server.isHung() && !server.isExhausted()) {
             agent.after(agent.machine.draw(agent.machine.calibration.look()), () -> done.accept(AgentSide.done()));
         } else if (agent.disk.data() == null) {

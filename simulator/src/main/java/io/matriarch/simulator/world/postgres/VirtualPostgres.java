@@ -113,7 +113,7 @@ public final class VirtualPostgres {
             case ServerWork.StartPrimary() -> lifecycle.startPrimary(settings, done);
             case ServerWork.StartStandby(var leader) -> lifecycle.startStandby(leader, settings, done);
             case ServerWork.StartAlone() -> lifecycle.startAlone(settings, done);
-            case ServerWork.Promote(var patience) -> lifecycle.promote(patience, done);
+            case ServerWork.Promote(var patience, var timeline) -> lifecycle.promote(patience, timeline, done);
             case ServerWork.Stop stop -> GivingWay.begin(agent, stop, done);
             case ServerWork.Follow(var leader) -> lifecycle.follow(leader, settings, done);
             case ServerWork.Detach() -> lifecycle.detach(settings, done);
