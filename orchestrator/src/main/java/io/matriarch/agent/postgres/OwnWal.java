@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -162,7 +162,7 @@ final class OwnWal {
         var bytes = control.segmentBytes();
         var start = WalFiles.recoveryStart(data, control);
         var present =
-                Set.copyOf(WalFiles.segmentsIn(data.resolve("pg_wal"), bytes).values());
+                new TreeSet<>(WalFiles.segmentsIn(data.resolve("pg_wal"), bytes).values());
         if (control.recoveryEnd().isEmpty() || !start.equals(WalFiles.recoveryStart(data, inspection.control()))) {
             // A restartpoint has come between, and may have removed what is no longer needed.
             return Optional.empty();
