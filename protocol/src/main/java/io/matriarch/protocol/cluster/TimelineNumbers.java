@@ -6,8 +6,8 @@ import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
 /**
- * Gives each promotion a timeline number of its own (ADR 23). A change of leader reserves the number after all that may be in use. One that
- * ends without its candidate leading spends that number, for the candidate may have been promoted without reporting it.
+ * Gives each promotion a timeline number of its own (ADR 23). A change of leader reserves the number after all that may be in use, and
+ * spends it however it ends: a candidate may have been promoted without reporting its timeline.
  */
 public final class TimelineNumbers {
 
@@ -34,7 +34,7 @@ public final class TimelineNumbers {
         if (next.leader().isEmpty()) {
             return next;
         }
-        var highest = highest(before) + (isAborted(before, next) ? 1 : 0);
+        var highest = highest(before) + (spendsANumber(before, next) ? 1 : 0);
         if (event instanceof FailoverStarted started && !next.isStandby()) {
             highest = withReported(started, highest, highest - ofLeader(before));
         }
@@ -44,19 +44,23 @@ public final class TimelineNumbers {
                 : next.but().spentTimeline(spent).build();
     }
 
-    private static boolean isAborted(ClusterState before, ClusterState next) {
-        return before.change()
-                .filter(_ -> reserved(before).isPresent())
-                .map(LeadershipChange::epoch)
-                .filter(epoch -> next.change()
+    private static boolean spendsANumber(ClusterState before, ClusterState next) {
+        return reserved(before).isPresent()
+                && !before.change()
                         .map(LeadershipChange::epoch)
-                        .filter(epoch::equals)
-                        .isEmpty())
-                .filter(epoch -> next.leader()
-                        .map(Leadership::epoch)
-                        .filter(epoch::equals)
-                        .isEmpty())
-                .isPresent();
+                        .equals(next.change().map(LeadershipChange::epoch))
+                && !leadsOnAsPrimary(before, next);
+    }
+
+    /** A suspected leader that no other candidate was tried for has not become a standby, so it needs no promotion to lead again. */
+    private static boolean leadsOnAsPrimary(ClusterState before, ClusterState next) {
+        return before.suspicion().isPresent()
+                && before.spentTimeline().isEmpty()
+                && before.change()
+                        .filter(change -> change instanceof LeadershipChange.Failover failover
+                                && before.isLedBy(failover.to())
+                                && next.isLedBy(failover.to()))
+                        .isPresent();
     }
 
     /**

@@ -183,14 +183,13 @@ class ClusterStateTest {
     }
 
     @Test
-    void remembersASpentTimelineWhileALeaderGoesOnBelowIt() {
-        var ledOn = running()
-                .evolve(failover("op-8", 2))
-                .evolve(abandoned("op-8"))
-                .evolve(failover("op-9", 3))
+    void spendsTheTimelineOfALeaderThatNeverReportedIt() {
+        var unheard = running()
+                .evolve(failover("op-9", 2))
                 .evolve(new FailoverCompleted(
-                        new OperationId("op-9"), new Epoch(3), FIRST, new Timeline(1), List.of(), T));
-        assertThat(TimelineNumbers.reserved(ledOn.evolve(failover("op-10", 4)))).contains(new Timeline(3));
+                        new OperationId("op-9"), new Epoch(2), SECOND, new Timeline(1), List.of(), T));
+        assertThat(TimelineNumbers.reserved(unheard.evolve(failover("op-10", 3))))
+                .contains(new Timeline(3));
     }
 
     @Test
