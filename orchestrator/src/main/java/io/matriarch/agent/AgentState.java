@@ -87,7 +87,7 @@ public record AgentState(
                 onDisk,
                 onDisk,
                 List.of(),
-                Holding.found(onDisk.lease(), vigil, nowNanos),
+                Holding.found(onDisk, vigil, nowNanos),
                 Acknowledging.UNKNOWN,
                 Canary.silent(nowNanos),
                 ReplicationLag.unknown(nowNanos),

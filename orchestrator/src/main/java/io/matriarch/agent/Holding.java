@@ -48,12 +48,18 @@ record Holding(
      */
     static final Duration UNWATCHED_GRACE = Duration.ofSeconds(1);
 
-    record CallUnderWay(long id, LeaseCall call, long sinceNanos) {}
+    /**
+     * What a server gets whose agent neither held the key nor was to lead. If it turns out to accept writes it is stopped at once; this only
+     * keeps an agent that is slow to start from killing a standby before it has looked at it.
+     */
+    static final Duration STANDBY_GRACE = Duration.ofSeconds(30);
+
+ record CallUnderWay(long id, LeaseCall call, long sinceNanos) {}
 
     /**
      * @param vigil what the predecessor's deadman says
      */
-    static Holding found(Optional<LeaseHandle> left, Vigil vigil, long now) {
+    static Holding found(Pledge pledge, Vigil vigil, long now) { var left = pledge.lease();
         // As if the last call had been long ago: the first attempt to resume is made at once.
         var called = now - GRACE.toNanos();
         return new Holding(
@@ -61,7 +67,7 @@ record Holding(
                 Optional.empty(),
                 false,
                 now,
-                now + grace(left, vigil, now).toNanos(),
+                now + grace(pledge, vigil, now).toNanos(),
                 Optional.empty(),
                 called,
                 now,
@@ -70,11 +76,13 @@ record Holding(
                 Optional.empty());
     }
 
-    private static Duration grace(Optional<LeaseHandle> left, Vigil vigil, long now) {
+    private static Duration grace(Pledge pledge, Vigil vigil, long now) {
+ var held = pledge.lease().isPresent();
+ var usual = !held && pledge.assignment().isPresent() && !pledge.isToLead() ? STANDBY_GRACE : GRACE;
         return switch (vigil) {
             case Vigil.Guard(var until) -> Duration.ofNanos(Math.min(until - now, GRACE.toNanos()));
-            case Vigil.Rest _ -> GRACE;
-            case Vigil.Unwatched _ -> left.isPresent() ? UNWATCHED_GRACE : GRACE;
+            case Vigil.Rest _ -> usual;
+            case Vigil.Unwatched _ -> held ? UNWATCHED_GRACE : usual;
         };
     }
 

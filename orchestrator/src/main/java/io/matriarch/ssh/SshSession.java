@@ -36,7 +36,9 @@ import org.slf4j.helpers.NOPLogger;
 /** One SSH connection to one node. Calls block, each for a bounded time; closing it from another thread ends them. */
 final class SshSession implements AutoCloseable {
 
-    private static final int UNANSWERED_KEEPALIVES = 3;
+    /** More than a stall of sshd that is tolerated; a lost host is noticed sooner by a probe. */
+ private static final int UNANSWERED_KEEPALIVES = 6;
+
     private static final int UPLOAD_CHUNK_BYTES = 32 * 1024;
     private static final int UPLOAD_CHUNKS_UNDER_WAY = 64;
 

@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param connectPatience for TCP, key exchange and login together
  * @param callPatience for one remote script or request of ordinary length
  * @param helloPatience how long an agent that has run for a while may take to answer; after that it is replaced
- * @param keepAliveEvery whole seconds; three unanswered keepalives end a connection
+ * @param keepAliveEvery whole seconds; six unanswered keepalives end a connection
  */
 public record SshSettings(
         String user,

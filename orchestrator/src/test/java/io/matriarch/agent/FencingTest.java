@@ -368,4 +368,13 @@ class FencingTest {
         assertThat(world.works()).doesNotContain("Promote");
         assertThat(world.state.deadlineNanos()).isEmpty();
     }
+
+    @Test
+    void anAgentThatIsSlowToStartDoesNotKillItsStandby() {
+        var world = new AgentWorld().runningStandby().attached().told(AgentWorld.follow(1)).settles();
+
+        world.agentRestarts().slow(ServerWork.Adopt.class).runs(Duration.ofSeconds(10)).release().settles();
+
+        assertThat(world.works()).doesNotContain("Kill", "Stop");
+    }
 }

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 /** One SSH connection of an orchestrator to a node, logged in. */
 final class Session {
 
-    private static final int UNANSWERED_KEEPALIVES = 3;
+    private static final int UNANSWERED_KEEPALIVES = 6;
     private static final long KEEPALIVE_NANOS = 1_000_000_000;
 
     private final Node node;

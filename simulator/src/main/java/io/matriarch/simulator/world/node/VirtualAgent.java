@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world.node;
 
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.agent.Action;
 import io.matriarch.agent.AgentDecider;
 import io.matriarch.agent.AgentState;
@@ -127,7 +128,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         host.postgres().onExit(() -> put(new Input.PostmasterExited()));
         var found = host.deadman().attend(this);
         var now = host.clock().nanos();
-        proof = Optional.of(new Proof(found, pledge.lease().isPresent(), now));
+        proof = Optional.of(new Proof(found, pledge.lease().isPresent(), pledge.assignment().filter(goal -> !(goal instanceof Assignment.Lead)).isPresent(), now));
         state = Optional.of(
                 AgentState.initial(config, pledge, found, host.random().nextLong(), now));
         tick();

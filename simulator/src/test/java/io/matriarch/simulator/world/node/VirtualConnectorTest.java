@@ -63,7 +63,7 @@ class VirtualConnectorTest {
     }
 
     @Test
-    void noticesACutAfterThreeUnansweredKeepalives() {
+    void noticesACutAfterSixUnansweredKeepalives() {
         world.attached();
         var cut = world.time.nowNanos();
         world.network.cut(world.node.place(), NodeWorld.ORCHESTRATOR);
@@ -71,7 +71,7 @@ class VirtualConnectorTest {
 
         var lost = world.last(LinkEvent.Lost.class).orElseThrow();
         assertThat(((LinkEvent.Lost) lost.event()).reach()).isEqualTo(Reach.HOST_UNREACHABLE);
-        assertThat(Duration.ofNanos(lost.atNanos() - cut)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(4));
+        assertThat(Duration.ofNanos(lost.atNanos() - cut)).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(7));
     }
 
     @Test
