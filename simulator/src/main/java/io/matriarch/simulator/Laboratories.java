@@ -8,6 +8,7 @@ import io.matriarch.simulator.determinism.JvmProcess;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.mutant.Drills;
 import io.matriarch.simulator.mutant.Mutants;
+import io.matriarch.simulator.run.ExemptionBudget;
 import io.matriarch.simulator.run.Laboratory;
 import io.matriarch.simulator.run.MutantRows;
 import io.matriarch.simulator.trial.TrialSettings;
@@ -41,7 +42,8 @@ final class Laboratories {
                                 .stream()
                                 .map(MutantRows::of)
                                 .toList(),
-                new JvmProcess(Main.class, List.of("simulate", "--dictate")));
+                new JvmProcess(Main.class, List.of("simulate", "--dictate")),
+                Optional.of(ExemptionBudget.committed()));
     }
 
     private static List<StoredPlan> plans() {

@@ -140,6 +140,8 @@ class SimulateCommandTest {
                 .contains("== quorum-swarm, seeds 1..400")
                 .contains("== quorum-cascade, seeds 1..400")
                 .contains("== quorum-moments, seeds 1..400")
+                .contains("== busy, seeds 1..40")
+                .contains("== quorum-busy, seeds 1..40")
                 .contains("gate: 5,000 seeds");
         broken.put(1_100L, Invariant.NO_FLAPPING);
         assertThat(simulate("--gate")).isEqualTo(3);

@@ -16,8 +16,8 @@ public record Workload(long writeBytesPerSecond, boolean localClient, boolean he
 
     public static final String RATE_RULE = "bytes of WAL a second for each client, from 0 to " + MOST_BYTES_PER_SECOND;
 
-    /** What trials run with unless settings say otherwise. */
-    public static final Workload DEFAULT = new Workload(0, false, false);
+    /** Small transactions on both sides of a partition. */
+    public static final Workload DEFAULT = new Workload(0, true, false);
 
     /** Small transactions over the network only: what a plan without these settings runs with. */
     public static final Workload REMOTE_ONLY = new Workload(0, false, false);
@@ -32,9 +32,9 @@ public record Workload(long writeBytesPerSecond, boolean localClient, boolean he
                 RATE_RULE);
     }
 
-    /** With heavy-tailed delays, a local client, and a high write rate unless one is set. */
+    /** With heavy-tailed delays, and a high write rate unless one is set. */
     public Workload busy() {
-        return new Workload(writeBytesPerSecond == 0 ? BUSY_BYTES_PER_SECOND : writeBytesPerSecond, true, true);
+        return new Workload(writeBytesPerSecond == 0 ? BUSY_BYTES_PER_SECOND : writeBytesPerSecond, localClient, true);
     }
 
     public Workload withoutLocalClient() {

@@ -9,7 +9,6 @@ public enum Exemption {
             Kind.KNOWN_BUG, "somebody had promoted it by hand, and had kept the leader key from it"),
     QUORUM_PROMOTED_BY_HAND_BEFORE_KEY(
             Kind.KNOWN_BUG, "somebody had promoted it by hand as it was about to take the leader key"),
-    UNREPORTED_LOSS(Kind.KNOWN_BUG, "the old leader had acknowledged more than it had reported"),
     /** Two primaries can share a timeline number, and a standby then mixes their WAL. */
     TIMELINE_NUMBER_SHARED(Kind.KNOWN_BUG, "standby in quorum mode that connected by itself"),
 

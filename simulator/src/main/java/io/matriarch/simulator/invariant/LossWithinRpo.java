@@ -200,9 +200,7 @@ final class LossWithinRpo implements Checker {
         } else if (excluded.isEmpty() && gone.bytes() > mayLose) {
             var remainder =
                     mayLose == 0 || knownLost > mayLose ? 0 : losses.mostAcknowledgedWithin(BETWEEN_TWO_CHECKS, gone);
-            if (gone.bytes() - mayLose > remainder && remainder > 0) {
-                excluded = Optional.of(Exemption.UNREPORTED_LOSS.reason());
-            } else if (gone.bytes() - mayLose > remainder) {
+            if (gone.bytes() - mayLose > remainder) {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         gone.atNanos(),

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What has to hold before a change lands: seeds of one fault and of many, some of them in quorum mode, a few in standby clusters, and the regressions. */
 public final class Gate {
@@ -24,6 +25,10 @@ public final class Gate {
             new Part("quorum-swarm", new Seeds(1, 400)),
             new Part("quorum-cascade", new Seeds(1, 400)),
             new Part("quorum-moments", new Seeds(1, 400)));
+    /** Stalls under a high write rate, and no failure. */
+    private static final List<Part> BUSY =
+            List.of(new Part("busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));
+
     private static final Duration MOST = Duration.ofMinutes(3);
 
     private record Part(String profile, Seeds seeds) {}
@@ -44,7 +49,7 @@ public final class Gate {
         var worst = 0;
         var needed = new ExemptionBudget();
         var complete = true;
-        for (var part : PARTS) {
+        for (var part : Stream.concat(PARTS.stream(), BUSY.stream()).toList()) {
             var own = setup.with(Profile.named(part.profile())).inside(part.profile());
             console.say("== %s, seeds %s".formatted(part.profile(), part.seeds()));
             var tally = new Tally();
@@ -61,18 +66,19 @@ public final class Gate {
             worst = worse(worst, compare(laboratory.budget().get(), needed).exitCode());
         }
         var took = Duration.ofNanos(laboratory.wall().nanos() - began);
-        console.say("gate: %s in %s%s"
+        console.say("gate: %s with faults and %s of busy clusters in %s%s"
                 .formatted(
-                        Words.counted(
-                                PARTS.stream()
-                                        .mapToLong(part -> part.seeds().count())
-                                        .sum(),
-                                "seed"),
+                        Words.counted(seeds(PARTS), "seed"),
+                        Words.count(seeds(BUSY)),
                         Words.millis(took.toMillis()),
                         took.compareTo(MOST) > 0
                                 ? ", longer than the %s it should take".formatted(Words.millis(MOST.toMillis()))
                                 : ""));
         return worst;
+    }
+
+    private static long seeds(List<Part> parts) {
+        return parts.stream().mapToLong(part -> part.seeds().count()).sum();
     }
 
     /** An exemption that is new, or is needed more often, is a violation that no checker has reported. */

@@ -40,7 +40,7 @@ public final class SettingsFile {
             # Bytes of WAL a second that each client generates, up to 33554432; 0: five small transactions a second.
             write_rate = 0
             # Beside two clients on the network, one on the primary's host: it goes on writing when that host is cut off.
-            local_client = false
+            local_client = true
             # Heavy-tailed delays of up to 5 s in fsync, PostgreSQL, agents and the orchestrator.
             heavy_tails = false
 

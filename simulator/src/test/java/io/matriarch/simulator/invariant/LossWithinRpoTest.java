@@ -74,9 +74,7 @@ class LossWithinRpoTest {
 
     @Test
     void noticesUnreportedLossBeyondTheBusiestHalfSecond() {
-        assertThat(withUnreportedWrites(14).checkers().losses())
-                .singleElement()
-                .satisfies(loss -> assertThat(loss.excluded()).contains(Exemption.UNREPORTED_LOSS.reason()));
+        withUnreportedWrites(14).violates(RULE, "1400000 bytes", "and 300000 more written between two checks");
     }
 
     /** A acknowledges so many writes of 100,000 bytes, one every 0.2 s, and reports none of them; B takes over without them. */
