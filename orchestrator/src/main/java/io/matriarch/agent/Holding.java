@@ -54,12 +54,13 @@ record Holding(
      */
     static final Duration STANDBY_GRACE = Duration.ofSeconds(30);
 
- record CallUnderWay(long id, LeaseCall call, long sinceNanos) {}
+    record CallUnderWay(long id, LeaseCall call, long sinceNanos) {}
 
     /**
      * @param vigil what the predecessor's deadman says
      */
-    static Holding found(Pledge pledge, Vigil vigil, long now) { var left = pledge.lease();
+    static Holding found(Pledge pledge, Vigil vigil, long now) {
+        var left = pledge.lease();
         // As if the last call had been long ago: the first attempt to resume is made at once.
         var called = now - GRACE.toNanos();
         return new Holding(
@@ -77,8 +78,8 @@ record Holding(
     }
 
     private static Duration grace(Pledge pledge, Vigil vigil, long now) {
- var held = pledge.lease().isPresent();
- var usual = !held && pledge.assignment().isPresent() && !pledge.isToLead() ? STANDBY_GRACE : GRACE;
+        var held = pledge.lease().isPresent();
+        var usual = !held && pledge.assignment().isPresent() && !pledge.isToLead() ? STANDBY_GRACE : GRACE;
         return switch (vigil) {
             case Vigil.Guard(var until) -> Duration.ofNanos(Math.min(until - now, GRACE.toNanos()));
             case Vigil.Rest _ -> usual;

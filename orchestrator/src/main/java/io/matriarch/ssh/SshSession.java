@@ -37,7 +37,7 @@ import org.slf4j.helpers.NOPLogger;
 final class SshSession implements AutoCloseable {
 
     /** More than a stall of sshd that is tolerated; a lost host is noticed sooner by a probe. */
- private static final int UNANSWERED_KEEPALIVES = 6;
+    private static final int UNANSWERED_KEEPALIVES = 6;
 
     private static final int UPLOAD_CHUNK_BYTES = 32 * 1024;
     private static final int UPLOAD_CHUNKS_UNDER_WAY = 64;

@@ -371,9 +371,17 @@ class FencingTest {
 
     @Test
     void anAgentThatIsSlowToStartDoesNotKillItsStandby() {
-        var world = new AgentWorld().runningStandby().attached().told(AgentWorld.follow(1)).settles();
+        var world = new AgentWorld()
+                .runningStandby()
+                .attached()
+                .told(AgentWorld.follow(1))
+                .settles();
 
-        world.agentRestarts().slow(ServerWork.Adopt.class).runs(Duration.ofSeconds(10)).release().settles();
+        world.agentRestarts()
+                .slow(ServerWork.Adopt.class)
+                .runs(Duration.ofSeconds(10))
+                .release()
+                .settles();
 
         assertThat(world.works()).doesNotContain("Kill", "Stop");
     }

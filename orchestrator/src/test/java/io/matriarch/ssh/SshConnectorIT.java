@@ -2,7 +2,6 @@ package io.matriarch.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.StandardOpenOption;
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.EtcdChoice;
@@ -30,6 +29,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,7 +186,10 @@ class SshConnectorIT {
         var process = heard.attached().processId();
         heard.link().close();
         signal("STOP", process);
-        var again = open(FIRST); assertThat(again.attached().processId()).isNotEqualTo(process); assertThat(isGone(process)).isTrue(); }
+        var again = open(FIRST);
+        assertThat(again.attached().processId()).isNotEqualTo(process);
+        assertThat(isGone(process)).isTrue();
+    }
 
     @Test
     void keepsAnAgentThatIsStoppedForFiveSeconds() throws IOException, InterruptedException {
@@ -205,7 +208,8 @@ class SshConnectorIT {
         var process = heard.attached().processId();
         heard.link().close();
         sshd.kill();
-        Files.writeString(sshd.identityFile().resolveSibling("sshd.conf"), "DisableForwarding yes\n", StandardOpenOption.APPEND);
+        Files.writeString(
+                sshd.identityFile().resolveSibling("sshd.conf"), "DisableForwarding yes\n", StandardOpenOption.APPEND);
         sshd.launch();
 
         assertThat(open(FIRST).lost().why()).contains("the agent runs and is left alone", "AllowTcpForwarding");

@@ -85,7 +85,7 @@ public final class Checkers implements History.Listener {
                 losses,
                 new EndOfWalIsWhatWasFound(verdicts),
                 new RestartsAreAffirmed(scene, verdicts),
-                new WhatIsAcknowledgedIsHeld(scene, disks, rpo, windows, verdicts),
+                new WhatIsAcknowledgedIsHeld(scene, disks, rpo, verdicts),
                 new ReplayIsLiveState(verdicts),
                 new ChangesAreTimedRight(scene, verdicts),
                 new OldLeaderIsGone(scene, verdicts),

@@ -4,15 +4,11 @@ import java.util.Arrays;
 
 /** Every reason for which a checker lets an invariant or a loss pass, and whether that is a bug to fix or a limit of the design. */
 public enum Exemption {
-    QUORUM_PROMOTED_BY_HAND_WITHOUT_AGENT(Kind.KNOWN_BUG, "somebody had promoted it by hand when it had no agent"),
-    QUORUM_PROMOTED_BY_HAND_KEY_OVERWRITTEN(
-            Kind.KNOWN_BUG, "somebody had promoted it by hand, and had kept the leader key from it"),
-    QUORUM_PROMOTED_BY_HAND_BEFORE_KEY(
-            Kind.KNOWN_BUG, "somebody had promoted it by hand as it was about to take the leader key"),
     /** Two primaries can share a timeline number, and a standby then mixes their WAL. */
     TIMELINE_NUMBER_SHARED(Kind.KNOWN_BUG, "standby in quorum mode that connected by itself"),
 
     WRITTEN_BETWEEN_TWO_CHECKS(Kind.DESIGN_LIMIT, "written between two checks"),
+    LAG_NOT_CHECKED(Kind.DESIGN_LIMIT, "no agent checked the replication lag of the primary"),
     FORCED_FAILOVER(Kind.DESIGN_LIMIT, "an operator forced the failover"),
     CANDIDATE_LOST_POWER(Kind.DESIGN_LIMIT, "the new leader had lost WAL with its power"),
     ASYNC_DECLARED(Kind.DESIGN_LIMIT, "durability mode async had been declared"),

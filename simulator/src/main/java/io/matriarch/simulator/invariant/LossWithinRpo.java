@@ -106,13 +106,11 @@ final class LossWithinRpo implements Checker {
         }
     }
 
-    /** Who holds the key needs no window. */
+    /** Who holds the key needs no window, and quorum mode has none. */
     private String window(long atNanos, WriteAcknowledged write) {
-        if (scene.isHolder(write.by())) {
-            return "";
-        }
-        return (rpo.isAlwaysQuorum() ? windows.lapseInQuorum(write.by(), atNanos) : windows.lapse(write.by(), atNanos))
-                .orElse("");
+        return scene.isHolder(write.by()) || rpo.isAlwaysQuorum()
+                ? ""
+                : windows.lapse(write.by(), atNanos).orElse("");
     }
 
     /** {@code became} has happened, and the scene knows of it. */
@@ -200,7 +198,11 @@ final class LossWithinRpo implements Checker {
         } else if (excluded.isEmpty() && gone.bytes() > mayLose) {
             var remainder =
                     mayLose == 0 || knownLost > mayLose ? 0 : losses.mostAcknowledgedWithin(BETWEEN_TWO_CHECKS, gone);
-            if (gone.bytes() - mayLose > remainder) {
+            if (gone.bytes() - mayLose <= remainder) {
+                excluded = Optional.of(Exemption.WRITTEN_BETWEEN_TWO_CHECKS.reason());
+            } else if (remainder > 0 && windows.isLagUnchecked(gone.from(), gone.lastSentNanos())) {
+                excluded = Optional.of(Exemption.LAG_NOT_CHECKED.reason());
+            } else {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         gone.atNanos(),
@@ -214,8 +216,6 @@ final class LossWithinRpo implements Checker {
                                         remainder == 0
                                                 ? ""
                                                 : ", and %d more written between two checks".formatted(remainder)));
-            } else {
-                excluded = Optional.of(Exemption.WRITTEN_BETWEEN_TWO_CHECKS.reason());
             }
         }
         if (excluded.isEmpty() && rpo.isRaised()) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -139,8 +140,7 @@ final class NoWriteOnAnOldTimeline implements Checker {
     }
 
     private void judge(long atNanos, WriteAcknowledged write, String what) {
-        var excuse =
-                rpo.isAlwaysQuorum() ? windows.lapseInQuorum(write.by(), atNanos) : windows.lapse(write.by(), atNanos);
+        var excuse = rpo.isAlwaysQuorum() ? Optional.<String>empty() : windows.lapse(write.by(), atNanos);
         if (excuse.isPresent()) {
             verdicts.excused(Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, excuse.get());
             return;

@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
@@ -37,7 +38,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     private final Scene scene;
     private final Disks disks;
     private final Rpo rpo;
-    private final Windows windows;
+
     private final Verdicts verdicts;
     /** By what PostgreSQL of an instance may be counting, as far as its agent has told it. */
     private final Map<InstanceId, List<ServerWork.Count>> told = new HashMap<>();
@@ -50,11 +51,11 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     /** Who shall lead by force, though not enough have pledged: what it lacks is lost, and an operator has wanted it so. */
     private @Nullable InstanceId forced;
 
-    WhatIsAcknowledgedIsHeld(Scene scene, Disks disks, Rpo rpo, Windows windows, Verdicts verdicts) {
+    WhatIsAcknowledgedIsHeld(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
         this.scene = scene;
         this.disks = disks;
         this.rpo = rpo;
-        this.windows = windows;
+
         this.verdicts = verdicts;
     }
 
@@ -67,9 +68,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     public void on(long atNanos, Happening happening) {
         switch (happening) {
             case WriteAcknowledged write -> {
-                if (isLater(write)
-                        && !isFromAnAsyncPast(write.by())
-                        && windows.lapseInQuorum(write.by(), atNanos).isEmpty()) {
+                if (isLater(write) && !isFromAnAsyncPast(write.by())) {
                     last = write;
                     judge(atNanos, "is acknowledged");
                 }
@@ -219,17 +218,15 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         if (record != null && count.epoch().isBefore(record.epoch())) {
             return;
         }
-        if (isOnRecord(count) || wasDeleted()) {
+        // Without an epoch it is an async primary that holds commits: no failover relies on that set.
+        if (isOnRecord(count) || wasDeleted() || count.epoch().equals(Epoch.NONE)) {
             return;
         }
-        windows.lapseInQuorum(instance, atNanos)
-                .ifPresentOrElse(
-                        why -> verdicts.excused(Invariant.LOSS_WITHIN_RPO, why),
-                        () -> verdicts.violated(
-                                Invariant.LOSS_WITHIN_RPO,
-                                atNanos,
-                                "%s has commits of epoch %s wait for %s, which is not on record"
-                                        .formatted(instance, count.epoch(), count.standbys())));
+        verdicts.violated(
+                Invariant.LOSS_WITHIN_RPO,
+                atNanos,
+                "%s has commits of epoch %s wait for %s, which is not on record"
+                        .formatted(instance, count.epoch(), count.standbys()));
     }
 
     /** What somebody has deleted is recorded anew, as after nobody: so nobody goes by what standbys have until that is settled. */

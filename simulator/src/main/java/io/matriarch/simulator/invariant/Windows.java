@@ -1,8 +1,6 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.protocol.agent.LeaseTimings;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Trouble;
@@ -95,35 +93,14 @@ final class Windows {
                                                 keepsAgentsAway(trouble) ? FIRST_LOOK_NANOS : FIRST_ANSWER_NANOS)));
     }
 
-    /**
-     * Why {@code instance} may have writes acknowledged in quorum mode that others do not have. Whoever is to lead is told for whom its writes
-     * wait while it waits for the leader key, so that nobody has to wait for that later. When somebody promotes it by hand just then, and has
-     * written another name into the key, or its agent is gone, standbys acknowledge what it writes until its agent sees that; and in any case for the
-     * moment until it has the key.
-     */
-    Optional<String> lapseInQuorum(InstanceId instance, long atNanos) {
-        if (isPromotedByHand(instance, atNanos)) {
-            if (isPromotedWithoutAnAgent(instance, atNanos)) {
-                return Optional.of(Exemption.QUORUM_PROMOTED_BY_HAND_WITHOUT_AGENT.reason());
-            }
-            if (scene.troubles().all().stream()
-                    .anyMatch(trouble -> trouble.fault() instanceof Fault.LeaderKeyOverwritten
-                            && trouble.isFelt(atNanos, SEEN_NANOS))) {
-                return Optional.of(Exemption.QUORUM_PROMOTED_BY_HAND_KEY_OVERWRITTEN.reason());
-            }
-            if (isAboutToLead(instance)) {
-                return Optional.of(Exemption.QUORUM_PROMOTED_BY_HAND_BEFORE_KEY.reason());
-            }
-        }
-        return Optional.empty();
-    }
-
-    private boolean isAboutToLead(InstanceId instance) {
-        return scene.journal()
-                .flatMap(ClusterState::change)
-                .filter(change -> change instanceof LeadershipChange.Failover failover
-                        && failover.to().equals(instance))
-                .isPresent();
+    /** Whether the agent of {@code instance} was gone or stopped within one lease before, so that nothing checked its replication lag. */
+    boolean isLagUnchecked(InstanceId instance, long atNanos) {
+        return scene.troubles().all().stream()
+                .filter(trouble -> trouble.fault() instanceof Fault.AgentKilled
+                        || trouble.fault() instanceof Fault.AgentFrozen
+                        || keepsAgentsAway(trouble))
+                .anyMatch(trouble -> trouble.hits(instance)
+                        && trouble.isFelt(atNanos, lease.ttl().toNanos()));
     }
 
     private List<Trouble> promotionsByHand(InstanceId instance, long atNanos) {

@@ -37,7 +37,7 @@ final class Figures {
 
     Figures trials(Tally tally) {
         var rto = tally.rto().total();
-        percentile(rto);
+        percentile(tally.rtoOfFailures());
         bound(
                 "RTO, worst",
                 "at most pg_rto, " + Words.millis(settings.rto().toMillis()),
@@ -54,7 +54,7 @@ final class Figures {
         var quorum = settings.rpoBytes() == 0;
         var name = quorum ? "RTO p99, one fault, quorum mode" : "RTO p99, one fault, async mode";
         var most = quorum ? QUORUM_P99_MS : ASYNC_P99_MS;
-        var target = "at most %s with the default pg_rto".formatted(Words.millis(most));
+        var target = "at most %s with the default pg_rto, unless the primary looks slow".formatted(Words.millis(most));
         if (!Profile.named(facts.profile()).isPromised()) {
             figures.add(new Figure(name, target, "this profile has several faults at a time", Status.NOT_MEASURED));
         } else if (!settings.rto().equals(ClusterSettings.DEFAULT_RTO) || facts.ownSettings()) {

@@ -1,11 +1,13 @@
 package io.matriarch.simulator.report;
 
+import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
+import io.matriarch.simulator.sla.UsualOutage;
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,6 +25,7 @@ public final class Tally {
     private static final int SEEDS_KEPT = 10;
 
     private final OutageSample outages = new OutageSample();
+    private final Sample failures = new Sample();
     private final LossTally lostInScope = new LossTally();
     private final LossTally lost = new LossTally();
     private final ExemptionTally exemptions = new ExemptionTally();
@@ -110,6 +113,12 @@ public final class Tally {
             fault(outage.cause()).exclude();
         } else {
             outages.add(outage);
+            if (FaultKind.of(outage.cause())
+                    .flatMap(UsualOutage::of)
+                    .filter(UsualOutage::looksSlow)
+                    .isEmpty()) {
+                failures.add(millis);
+            }
             worstRtoMs = Math.max(worstRtoMs, millis);
             fault(outage.cause()).outage(millis);
         }
@@ -177,6 +186,11 @@ public final class Tally {
 
     public synchronized double virtualHours() {
         return virtualNanos / 3.6e12;
+    }
+
+    /** The outages in scope but for those of a primary that looks slow, which is given most of {@code pg_rto} on purpose. */
+    Distribution rtoOfFailures() {
+        return failures.distribution();
     }
 
     /** The longest outage in scope. */

@@ -43,6 +43,11 @@ public enum UsualOutage {
         return inQuorumMode ? quorum : async;
     }
 
+    /** Whether the primary still shows signs of life, and is waited for. */
+    public boolean looksSlow() {
+        return this == HANGING || this == DISK_STALLED || this == HALF_ALIVE;
+    }
+
     /** What a fault of that kind leads to; empty when it is for the clients' own ways to say, or for whoever mends a host. */
     public static Optional<UsualOutage> of(FaultKind kind) {
         return switch (kind) {

@@ -28,9 +28,9 @@ final class Proof {
     private static final long UNWATCHED_GRACE = Duration.ofSeconds(1).toNanos();
 
     /** The same where its agent was not to lead, and stops it as soon as it is seen to accept writes. */
- private static final long STANDBY_GRACE = Duration.ofSeconds(30).toNanos();
+    private static final long STANDBY_GRACE = Duration.ofSeconds(30).toNanos();
 
- /** What others have said, to a leader of that epoch. */
+    /** What others have said, to a leader of that epoch. */
     private record Vouch(Epoch epoch, long untilNanos) {}
 
     private final SortedMap<Long, Epoch> counted = new TreeMap<>();
@@ -45,11 +45,14 @@ final class Proof {
      * @param found what the deadman says
      * @param held whether its predecessor held the leader key
      */
-    Proof(Vigil found, boolean held, long now) { this(found, held, false, now); }
+    Proof(Vigil found, boolean held, long now) {
+        this(found, held, false, now);
+    }
 
- /** @param followed whether its predecessor had been told not to lead */
- Proof(Vigil found, boolean held, boolean followed, long now) { var usual = followed && !held ? STANDBY_GRACE : GRACE;
- graceUntil = switch (found) {
+    /** @param followed whether its predecessor had been told not to lead */
+    Proof(Vigil found, boolean held, boolean followed, long now) {
+        var usual = followed && !held ? STANDBY_GRACE : GRACE;
+        graceUntil = switch (found) {
             case Vigil.Guard(var until) -> Math.min(until, now + GRACE);
             case Vigil.Rest _ -> now + usual;
             case Vigil.Unwatched _ -> now + (held ? UNWATCHED_GRACE : usual);

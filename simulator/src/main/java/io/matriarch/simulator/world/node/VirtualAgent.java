@@ -1,6 +1,5 @@
 package io.matriarch.simulator.world.node;
 
-import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.agent.Action;
 import io.matriarch.agent.AgentDecider;
 import io.matriarch.agent.AgentState;
@@ -17,6 +16,7 @@ import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.HostProbe;
@@ -128,7 +128,13 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         host.postgres().onExit(() -> put(new Input.PostmasterExited()));
         var found = host.deadman().attend(this);
         var now = host.clock().nanos();
-        proof = Optional.of(new Proof(found, pledge.lease().isPresent(), pledge.assignment().filter(goal -> !(goal instanceof Assignment.Lead)).isPresent(), now));
+        proof = Optional.of(new Proof(
+                found,
+                pledge.lease().isPresent(),
+                pledge.assignment()
+                        .filter(goal -> !(goal instanceof Assignment.Lead))
+                        .isPresent(),
+                now));
         state = Optional.of(
                 AgentState.initial(config, pledge, found, host.random().nextLong(), now));
         tick();
