@@ -18,6 +18,7 @@ class Outcome:
     lost: int | None  # None: no primary could be asked
     lost_bytes: int | None  # None: unknown, or lost without a timeline switch
     needless_failovers: int  # changes of leader beyond the one that a fault of the primary justifies
+    refused: bool = False  # Matriarch's journal says that it refused a failover
 
     def sentence(self) -> str:
         parts = [
@@ -25,6 +26,8 @@ class Outcome:
             "loss unknown" if self.lost is None else f"{self.lost} of {self.acknowledged} acknowledged writes lost",
             "NOT all streaming" if self.streaming_s is None else f"all streaming after {self.streaming_s:.1f} s",
         ]
+        if self.refused:
+            parts[0] += " (failover refused)"
         if self.lost_bytes:
             parts[1] += f" ({self.lost_bytes:,} bytes of WAL)"
         if self.two_writable_s:

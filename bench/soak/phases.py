@@ -4,7 +4,7 @@ import random
 import time
 from collections.abc import Callable
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from compare import say
 from harness.commands import LabError, wait_until
@@ -133,7 +133,10 @@ class ModeRun:
             for number, key in enumerate(result.planned_faults, 1):
                 heading = f"{self.mode}: fault {number} of {len(result.planned_faults)}, {FAULTS[key].title}"
                 say(heading)
+                refusals = count_events(self.hosts)["failover-refused"]
                 outcome = trials.run(FAULTS[key], generator.uniform(*LEAD_IN_S), generator.randrange(2))
+                if outcome.outage_s is None and outcome.streaming_s is not None:
+                    outcome = replace(outcome, refused=count_events(self.hosts)["failover-refused"] > refusals)
                 result.faults.append(outcome)
                 during = sum(each.needless_failovers for each in result.faults)
                 result.changes_between_faults = trials.needless_failovers() - earlier - during

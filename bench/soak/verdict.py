@@ -90,9 +90,11 @@ def fault_violations(outcome: Outcome, pg_rpo: int) -> list[str]:
     found = []
     if outcome.streaming_s is None:
         found.append("did not end with one primary that accepts writes, all standbys streaming and all agents running")
-    if outcome.outage_s is None:
+    # In async mode pg_rpo goes before pg_rto: a refused failover is right if the old primary comes back with every write.
+    kept_rpo = pg_rpo > 0 and outcome.refused and outcome.lost == 0 and outcome.new == outcome.old
+    if outcome.outage_s is None and not kept_rpo:
         found.append(f"no failover while the fault lasted (replication lag before it: {outcome.lag_bytes:,} bytes)")
-    if outcome.longest_gap_s > PG_RTO_S:
+    if outcome.longest_gap_s > PG_RTO_S and not kept_rpo:
         found.append(f"outage of {outcome.longest_gap_s:.1f} s exceeds pg_rto ({PG_RTO_S} s)")
     if outcome.lost is None:
         found.append("the loss is unknown: no primary answered")

@@ -31,6 +31,12 @@ class FaultVerdictTest(unittest.TestCase):
                 (found,) = fault_violations(outcome(**changes), pg_rpo)
                 self.assertIn(expected, found)
 
+    def test_a_refused_failover_passes_only_in_async_mode_and_without_loss(self) -> None:
+        refused = {"outage_s": None, "longest_gap_s": 60, "new": "1", "refused": True}
+        self.assertEqual(fault_violations(outcome(**refused), MIB), [])
+        self.assertEqual(len(fault_violations(outcome(**refused), 0)), 2)
+        self.assertEqual(len(fault_violations(outcome(**refused, lost=1, lost_bytes=100), MIB)), 2)
+
 
 class LoadVerdictTest(unittest.TestCase):
     def test_each_rule_fails_alone(self) -> None:
