@@ -180,16 +180,16 @@ final class LeaseKeeping {
     }
 
     /**
-     * Whether etcd was told, since the server went down, that this instance leads on; or was asked in vain. Until then a failover may have been
-     * decided by what the server had when it ended, and nobody could say so: it must not outlive what is written from now on. Where standbys
-     * acknowledge, they see to that; and who leads without etcd, by the word of all others, has no successor.
+     * Whether a primary that went down may start again. A failover may have been decided by the WAL that it had when it ended, and would lose
+     * whatever it writes from now on. So etcd has to have recorded that it leads on, unless the orchestrator has ordered the restart, or all
+     * members have promised to take no leader key. Where standbys acknowledge, they see to that.
      */
     static boolean isAffirmed(Turn turn, Lead goal) {
         var lease = turn.holding.handle();
-        if (turn.server.affirmed() || goal.quorum().isPresent() || lease.isEmpty()) {
+        if (turn.server.affirmed() || goal.quorum().isPresent() || lease.isEmpty() || turn.isVouchedFor()) {
             return true;
         }
-        if (turn.holding.call().isEmpty()) {
+        if (turn.holding.call().isEmpty() && turn.isDue(turn.holding.recordNotBefore())) {
             call(turn, new LeaseCall.Affirm(lease.get()));
         }
         return false;
@@ -233,8 +233,11 @@ final class LeaseKeeping {
         turn.holding = turn.holding.idle();
         if (turn.server.isDown()
                 && answered.sentNanos() - turn.server.sinceNanos() >= 0
-                && hasAffirmed(call.get().call(), answered.answer())) {
+                && hasAffirmed(turn, call.get().call(), answered.answer())) {
             turn.server = turn.server.with(draft -> draft.affirmed = true);
+        }
+        if (call.get().call() instanceof LeaseCall.Affirm && !turn.server.affirmed()) {
+            turn.holding = turn.holding.recordAgain(turn.in(UNKNOWN_RETRY));
         }
         switch (answered.answer()) {
             case LeaseAnswer.Acquired(var acquisition) -> acquired(turn, acquisition, answered.sentNanos());
@@ -246,11 +249,11 @@ final class LeaseKeeping {
         }
     }
 
-    /** Or was asked in vain. */
-    private static boolean hasAffirmed(LeaseCall call, LeaseAnswer answer) {
-        return call instanceof LeaseCall.Affirm
-                || call instanceof LeaseCall.Acquire
-                || answer instanceof LeaseAnswer.Renewed(Renewal.Unknown _);
+    /** For a restart that was ordered it is enough to have tried. */
+    private static boolean hasAffirmed(Turn turn, LeaseCall call, LeaseAnswer answer) {
+        return answer instanceof LeaseAnswer.Renewed(Renewal.Unknown _)
+                ? Errands.isRestarting(turn)
+                : call instanceof LeaseCall.Affirm || call instanceof LeaseCall.Acquire;
     }
 
     private static void acquired(Turn turn, Acquisition acquisition, long sent) {

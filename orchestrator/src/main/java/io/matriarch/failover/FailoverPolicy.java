@@ -519,7 +519,12 @@ public final class FailoverPolicy {
         }
         var unbounded = LossBound.objection(state, leader, seen);
         if (ranking.best().isPresent() && unbounded.isPresent()) {
-            return new Assessment.Refuse("lag-on-record", unbounded.get(), evidence, ranking.verdicts());
+            var rejected = LossBound.rejecting(ranking);
+            return new Assessment.Refuse(
+                    "lag-on-record",
+                    "%s (%s)".formatted(unbounded.get(), String.join("; ", rejected.reasons(Optional.empty()))),
+                    evidence,
+                    rejected.verdicts());
         }
         if (ranking.best().isPresent()) {
             return promote(ranking, ranking.best().get(), reason, evidence);

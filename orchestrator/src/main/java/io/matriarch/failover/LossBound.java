@@ -6,6 +6,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -28,6 +29,22 @@ public final class LossBound {
                         "%s recorded in etcd that its standbys may lag by more than pg_rpo (%d bytes), and the end of its WAL is unknown; bring it back, or accept the loss with `matriarch failover %s --force`"
                                 .formatted(leader.instance(), state.settings().rpoBytes(), state.name()))
                 : Optional.empty();
+    }
+
+    /** The verdicts while there is an {@link #objection}. */
+    static CandidateRanking rejecting(CandidateRanking ranking) {
+        var verdicts = ranking.verdicts().stream()
+                .map(v -> v.verdict() == Verdict.ELIGIBLE
+                        ? new CandidateVerdict(
+                                v.instance(),
+                                Verdict.REJECTED,
+                                "its lag may exceed pg_rpo",
+                                v.received(),
+                                v.timeline(),
+                                v.lagBytes())
+                        : v)
+                .toList();
+        return new CandidateRanking(verdicts, ranking.lastResorts());
     }
 
     /** {@code failover} with its possible loss, where it replaces a primary by a standby. */

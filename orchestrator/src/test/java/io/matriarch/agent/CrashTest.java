@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ToAgent.Work;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
@@ -83,13 +84,16 @@ class CrashTest {
         world.runs(Duration.ofMillis(300));
         assertThat(affirmations(world)).isEqualTo(1);
     }
-
+    /** A failover may have been decided meanwhile, and would lose what is written now. */
     @Test
-    void restartsAlsoWhenEtcdDoesNotAnswerWhetherItLeadsOn() {
+    void restartsWithoutAnAnswerOfEtcdOnlyWhenThatIsOrdered() {
         var world = leader();
         world.postmasterDies().runs(Duration.ofMillis(1_900));
         world.etcdAnswers = false;
-        world.runs(Duration.ofMillis(1_300));
+        assertThat(world.runs(Duration.ofSeconds(2)).isWritable()).isFalse();
+
+        world.told("restart", world.report().accepted().value(), ToAgent.Work.RESTART)
+                .runs(Duration.ofMillis(1_300));
         assertThat(world.isWritable()).isTrue();
     }
 
