@@ -90,7 +90,7 @@ def fault_violations(outcome: Outcome, pg_rpo: int) -> list[str]:
     found = []
     if outcome.streaming_s is None:
         found.append("did not end with one primary that accepts writes, all standbys streaming and all agents running")
-    # In async mode pg_rpo goes before pg_rto: a refused failover is right if the old primary comes back with every write.
+    # In async mode pg_rpo goes before pg_rto: a refusal is right if the old primary returns with every write.
     kept_rpo = pg_rpo > 0 and outcome.refused and outcome.lost == 0 and outcome.new == outcome.old
     if outcome.outage_s is None and not kept_rpo:
         found.append(f"no failover while the fault lasted (replication lag before it: {outcome.lag_bytes:,} bytes)")
