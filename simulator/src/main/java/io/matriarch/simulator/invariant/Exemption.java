@@ -4,9 +4,6 @@ import java.util.Arrays;
 
 /** Every reason for which a checker lets an invariant or a loss pass, and whether that is a bug to fix or a limit of the design. */
 public enum Exemption {
-    /** Two primaries can share a timeline number, and a standby then mixes their WAL. */
-    TIMELINE_NUMBER_SHARED(Kind.KNOWN_BUG, "standby in quorum mode that connected by itself"),
-
     WRITTEN_BETWEEN_TWO_CHECKS(Kind.DESIGN_LIMIT, "written between two checks"),
     LAG_NOT_CHECKED(Kind.DESIGN_LIMIT, "no agent checked the replication lag of the primary"),
     FORCED_FAILOVER(Kind.DESIGN_LIMIT, "an operator forced the failover"),
