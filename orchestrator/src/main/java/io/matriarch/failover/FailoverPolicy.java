@@ -457,9 +457,12 @@ public final class FailoverPolicy {
                     seen.keySince(),
                     "the lease of the standby cluster's leader has run out; it accepted no writes, so it need not be fenced");
         }
-        var fencedAt = seen.node(leader.instance()).fencedAt();
+        var node = seen.node(leader.instance());
+        var fencedAt = node.fencedAt();
         var fenced = fencedAt.isPresent();
-        if (gone.hostAnswers() && !fenced) {
+        // Another fence would only kill the agent that was started after the last one, and is slow to report.
+        var starting = node.isAttached() && node.changes().fencedSinceReport();
+        if (gone.hostAnswers() && !fenced && !starting) {
             return wait(
                     "fencing",
                     "the lease is over and the host answers, its agent does not: PostgreSQL is being killed over SSH",

@@ -73,10 +73,11 @@ public sealed interface LeaderCondition {
             case Contact.Attached _
             when isSilentAndRefusing(state, leader, seen, timings, now) ->
                 new Unreachable(Duration.between(node.reportedAt().orElse(now), now), true);
-            case Contact.Attached _ ->
-                node.report()
+            case Contact.Attached here ->
+                node.word()
                         .map(report -> whenAttached(state, leader, seen, report, timings, now))
-                        .orElseGet(Working::new);
+                        .orElseGet(() -> new Unreachable(
+                                Duration.between(node.reportedAt().orElse(here.since()), now), true));
         };
     }
 
@@ -86,7 +87,9 @@ public sealed interface LeaderCondition {
         var blind = node.postgres()
                 .filter(server -> server.state() == ServerState.UNKNOWN)
                 .isPresent();
-        return (silent || blind) && now.isBefore(here.since().plus(timings.silence()));
+        return silent
+                ? now.isBefore(here.since().plus(timings.tolerance()))
+                : blind && now.isBefore(here.since().plus(timings.silence()));
     }
 
     /** A silent agent is not waited for when the host has rebooted, say, and refuses the connections of a standby. */

@@ -374,6 +374,21 @@ class FailoverPolicyTest {
     }
 
     @Test
+    void neitherTrustsNorFencesAgainALeaderWhoseNewAgentHasNotReported() {
+        var scene = aCluster()
+                .agentVanishes(1)
+                .after(Duration.ofSeconds(10))
+                .leaseRunsOutWithLagOf(1)
+                .react();
+        scene.fencedOverSsh(1).attached(1).after(Duration.ofSeconds(3)).react();
+        assertThat(scene.state().suspicion()).isPresent();
+
+        scene.after(Duration.ofSeconds(10)).cutOffStandbyAt(2, "0/3000000").cutOffStandbyAt(3, "0/3000000");
+
+        assertThat(scene.assessed()).isInstanceOf(Assessment.Refuse.class);
+    }
+
+    @Test
     void leavesALeaderThatIsBackItsTimeHoweverLongItWasAway() {
         var scene = aCluster()
                 .hostVanishes(1)
