@@ -35,7 +35,7 @@ final class ElectionMutants {
                         "a leader whose disk stands still counts as well as long as it answers",
                         strike(1, 3, 44, new Fault.FsyncStalled(Target.LEADER)),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("agent.Singing#commitsHang", FALSE)),
+                        alwaysReturn("agent.Singing#commitsHangFor", FALSE)),
                 mutant(
                         "preference-ignored",
                         "of two standbys that have the same WAL the one with the lower failover_priority is promoted",
