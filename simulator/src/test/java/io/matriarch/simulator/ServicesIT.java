@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -65,6 +66,7 @@ final class ServicesIT {
     private static final int POSTGRES = 5432;
 
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
+    private static final Duration STALL = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int KNOCK_MILLIS = 100;
 
@@ -273,6 +275,29 @@ final class ServicesIT {
                 .last()
                 .asString()
                 .contains(name);
+    }
+
+    @Test
+    @Order(5)
+    void aStallOfTheAgentOrOfPostgresClosesNoSession() throws Exception {
+        var leader = leader();
+        var onlyLeader = Set.of(leader.toString());
+        try (var direct = new ServiceClients(url(third().address(), LEADER), ServiceClients.WRITE, CLIENTS);
+                var pooled = new ServiceClients(url(third().address(), WRITES), ServiceClients.WRITE, CLIENTS)) {
+            for (var stall : List.<Consumer<Boolean>>of(leader::freezeAgent, leader::hangPostgres)) {
+                var before = Instant.now();
+                await(() -> direct.areServedSince(before, onlyLeader) && pooled.areServedSince(before, onlyLeader));
+                stall.accept(true);
+                time.rest(STALL);
+                stall.accept(false);
+                await(lab::isWell);
+            }
+            var after = Instant.now();
+            await(() -> direct.areServedSince(after, onlyLeader) && pooled.areServedSince(after, onlyLeader));
+            assertThat(direct.failures()).isEmpty();
+            assertThat(pooled.failures()).isEmpty();
+        }
+        assertThat(leader()).isEqualTo(leader);
     }
 
     /** Each holds as soon as that is known for the leader. */
