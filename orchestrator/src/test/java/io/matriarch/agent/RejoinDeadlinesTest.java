@@ -62,7 +62,8 @@ class RejoinDeadlinesTest {
     void aStandbyThatCouldStreamAndDoesNotIsRestartedAndThenClonedOnce() {
         var world = standbyThatStopsStreaming(follow(1)).runs(Duration.ofSeconds(55));
         assertThat(world.works()).doesNotContain("Stop");
-        world.runs(LONG.multipliedBy(2));
+        // The deadlines are 1, 2, 4 and 8 minutes before the clone, and 16 after it.
+        world.runs(Duration.ofMinutes(35));
         assertThat(world.works())
                 .containsSubsequence("Stop", "Stop", "Stop", "Stop", "Clone", "Stop")
                 .containsOnlyOnce("Clone");

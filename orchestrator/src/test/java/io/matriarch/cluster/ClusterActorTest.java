@@ -31,6 +31,7 @@ import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
@@ -215,9 +216,7 @@ class ClusterActorTest {
 
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
-                () -> assertThat(assignedTo(instance(1)))
-                        .contains(new Assignment.Lead(
-                                new Epoch(3), false, scene.state().system(), Optional.empty())));
+                () -> assertThat(assignedTo(instance(1))).contains(promotion(scene, new Epoch(3), new Timeline(3))));
         for (var seq = 1; seq <= 3; seq++) {
             assertThat(assignedTo(instance(seq)))
                     .noneMatch(assignment -> assignment.epoch().equals(new Epoch(2)));
@@ -253,9 +252,7 @@ class ClusterActorTest {
 
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
-                () -> assertThat(assignedTo(instance(2)))
-                        .contains(new Assignment.Lead(
-                                new Epoch(4), false, scene.state().system(), Optional.empty())));
+                () -> assertThat(assignedTo(instance(2))).contains(promotion(scene, new Epoch(4), new Timeline(4))));
         assertThat(journal.persistedInStorage(PERSISTENCE_ID))
                 .filteredOn(FailoverStarted.class::isInstance)
                 .extracting(event -> ((FailoverStarted) event).to())
@@ -263,6 +260,18 @@ class ClusterActorTest {
         assertThat(assignedTo(instance(1)))
                 .noneMatch(assignment -> assignment instanceof Assignment.Lead
                         && assignment.epoch().equals(new Epoch(3)));
+    }
+
+    private static Assignment promotion(Scene scene, Epoch epoch, Timeline timeline) {
+        return new Assignment.Lead(
+                epoch,
+                false,
+                scene.state().system(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(timeline));
     }
 
     /** A journal that takes as long as the test wants for what it is to write. */
