@@ -176,6 +176,11 @@ class RejoinIT {
         checkpointBesideWrites(first);
         writeSegments(first, 1);
         herd.awaitStreaming(2, 1);
+        // Until the standby has reported the last segment, its slot keeps the one before.
+        Eventually.within(
+                Herd.LIMIT,
+                () -> first.query("SELECT restart_lsn >= pg_current_wal_flush_lsn() FROM pg_replication_slots")
+                        .equals("t"));
         Herd.assertDone(next.server().promote(Herd.LIMIT));
         Herd.assertDone(next.server().checkpoint());
         Herd.assertDone(next.server().converge());

@@ -94,7 +94,7 @@ final class RepairMutants {
                 repair(
                         "streams-by-way-of-one-that-does-not-follow",
                         "a standby goes on streaming from another that has yet to be replaced by a copy of the new leader",
-                        kept("relay-replaced-by-another-fork"),
+                        kept("relay-replaced-after-a-promotion-by-hand"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields("cluster.Relays#asSoonAsTheyFollow", "failover.NodeView#hasStreamedFrom", TRUE)),
                 repair(
