@@ -38,7 +38,6 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     private final Scene scene;
     private final Disks disks;
     private final Rpo rpo;
-
     private final Verdicts verdicts;
     /** By what PostgreSQL of an instance may be counting, as far as its agent has told it. */
     private final Map<InstanceId, List<ServerWork.Count>> told = new HashMap<>();
@@ -55,7 +54,6 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         this.scene = scene;
         this.disks = disks;
         this.rpo = rpo;
-
         this.verdicts = verdicts;
     }
 

@@ -101,8 +101,8 @@ class WhatIsAcknowledgedIsHeldTest {
     }
 
     @Test
-    void excusesOneThatSomebodyPromotedJustAsItWasAboutToLead() {
-        promotedByHand(counting(BOTH).decides(2, A, B)).keeps(RULE);
+    void aPromotionByHandIsNoExcuseEvenForTheChosenStandby() {
+        promotedByHand(counting(BOTH).decides(2, A, B)).violates(RULE, "which is not on record");
         promotedByHand(counting(BOTH)).violates(RULE, "which is not on record");
     }
 

@@ -29,7 +29,8 @@ class TrialSettingsTest {
     }
 
     @Test
-    void everyOtherPlanLeavesItAsItIs() {
-        assertThat(withAFaultAt(40)).isEqualTo(USUAL);
+    void everyOtherPlanKeepsTheLengthAndHasNoLocalClientUnlessItAsks() {
+        assertThat(withAFaultAt(40))
+                .isEqualTo(USUAL.withWorkload(USUAL.workload().withoutLocalClient()));
     }
 }

@@ -169,6 +169,8 @@ class VirtualConnectorTest {
         world.attached();
         world.node.stall(true);
         world.runs(Duration.ofSeconds(5));
+        assertThat(world.last(LinkEvent.Lost.class)).isEmpty();
+        world.runs(Duration.ofSeconds(3));
         assertThat(((LinkEvent.Lost) world.events().getLast()).reach()).isEqualTo(Reach.HOST_UNREACHABLE);
 
         world.heard.clear();
