@@ -2,7 +2,7 @@
 
 import contextlib
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from harness.commands import LabError, wait_until
@@ -31,6 +31,15 @@ class Trials:
         """All changes of leader on this cluster that no injected fault accounts for."""
         return self.monitor.leader_changes - self.justified_changes
 
+    @contextlib.contextmanager
+    def accounting_for(self, fault: Fault) -> Iterator[None]:
+        """The fault accounts for its change of leader even if the measurement is interrupted or fails."""
+        before = self.monitor.leader_changes
+        try:
+            yield
+        finally:
+            self.justified_changes += min(self.monitor.leader_changes - before, fault.justified_leader_changes)
+
     def run(self, fault: Fault, lead_in_s: float, standby: int = 0) -> Outcome:
         for _ in range(ATTEMPTS):
             if not self.monitor.await_whole(self.rejoin_timeout_s):
@@ -40,7 +49,8 @@ class Trials:
                 time.sleep(lead_in_s)
                 if self._await_write(writes, began) and self.monitor.primary == primary and self.monitor.whole(began):
                     target = {"primary": primary, "standby": self.monitor.standbys()[standby], "ctl": "ctl"}
-                    return self._measure(fault, target[fault.target], writes)
+                    with self.accounting_for(fault):
+                        return self._measure(fault, target[fault.target], writes)
         raise LabError(f"before the fault '{fault.title}': no stable primary with all standbys streaming")
 
     def _await_write(self, writes: Writes, since: float, other_than: str | None = None) -> bool:
@@ -64,7 +74,6 @@ class Trials:
         after = self.monitor.now()
         changes = after.leader_changes - before.leader_changes
         justified = min(changes, fault.justified_leader_changes)
-        self.justified_changes += justified
         lost, lost_bytes = self._loss(writes, before, after)
         two_writable = writes.seen.two_writable(self.hosts.address(before.primary), at) if changes == 1 else 0.0
         return Outcome(

@@ -32,7 +32,7 @@ acknowledged writes lost, time until all standbys stream again, steady TPS and n
 ratios. Needs root. lab/README.md describes the method."""
 EXAMPLES = """\
 examples:
-  bench/failover --load                                  the whole table, in 25 to 30 minutes
+  bench/failover --load                                  the whole table, in about 50 minutes
   bench/failover --load --runs 1 --scale 5 --only matriarch-quorum,patroni-sync --out trial.json
   bench/failover --load --product old.jar --out old.json
   LAB_PREFIX=lab2 LAB_NET=10.10.20 bench/failover --load --out second.json"""

@@ -1,8 +1,11 @@
 import unittest
+from types import SimpleNamespace
 
+from harness.faults import FAULTS
 from harness.loss import lost_bytes, switch_point
 from harness.processes import has_role
 from harness.topology import Sample, Topology
+from harness.trial import Trials
 
 
 def healthy() -> Topology:
@@ -64,6 +67,23 @@ class LossTest(unittest.TestCase):
 
     def test_loss_without_a_switch_has_no_size(self) -> None:
         self.assertEqual((lost_bytes([], None), lost_bytes([5], None)), (0, None))
+
+
+class TrialsTest(unittest.TestCase):
+    def needless_after_interruption(self, fault, changes):
+        monitor = SimpleNamespace(leader_changes=0)
+        trials = Trials(None, monitor, 1, 1, lambda: True)
+        with self.assertRaises(KeyboardInterrupt), trials.accounting_for(FAULTS[fault]):
+            monitor.leader_changes += changes
+            raise KeyboardInterrupt
+        return trials.needless_failovers()
+
+    def test_an_interrupted_fault_on_the_primary_accounts_for_one_failover(self):
+        self.assertEqual(self.needless_after_interruption("cut", 1), 0)
+        self.assertEqual(self.needless_after_interruption("cut", 2), 1)
+
+    def test_a_fault_on_a_standby_accounts_for_none(self):
+        self.assertEqual(self.needless_after_interruption("standby-host", 1), 1)
 
 
 class RoleTest(unittest.TestCase):
