@@ -133,7 +133,8 @@ final class ElectionMutants {
                 mutant(
                         "fence-without-answer-is-done",
                         "a fence that gave no answer counts as one that succeeded",
-                        theLeaseRunsOutAs(new Fault.HostCrashed(Target.LEADER)),
+                        theLeaseRunsOutAs(new Fault.AgentKilled(Target.LEADER))
+                                .and(0.5, 0.9, 40, new Fault.LoginsBroken(Target.LEADER, true)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall("cluster.Sightings#add", "node.NodeNews$FenceEnded#outcome", HOOKS + "hopeful")),
                 mutant(

@@ -317,9 +317,9 @@ final class QuorumMutants {
     private static Exposure aProcessKnowsTooLittle() {
         return new Exposure.OfSize(
                 4,
-                strike(1, 1.2, 5, new Fault.HostCrashed(Target.STANDBY))
-                        .and(6, 6.5, 3, new Fault.WalSenderHung(Target.CANDIDATE))
-                        .and(8, 9.2, 10, new Fault.FsyncStalled(Target.CANDIDATE)));
+                strike(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
+                        .and(16, 16.5, 3, new Fault.WalSenderHung(Target.CANDIDATE))
+                        .and(18, 19.2, 10, new Fault.FsyncStalled(Target.CANDIDATE)));
     }
 
     /** One standby has less than the others when it takes over, or follows who does. */
