@@ -17,9 +17,12 @@ public final class FreePort {
     private static final int FIRST = 20_000;
     private static final int COUNT = 12_000;
 
+    /** {@link #COUNT} divided by the golden ratio, which keeps the first ports of consecutive process ids far apart. */
+    private static final int STRIDE = 7417;
+
     /** Processes that look at the same time begin at different ports. */
     private static final AtomicInteger NEXT =
-            new AtomicInteger((int) (ProcessHandle.current().pid() * 13 % COUNT));
+            new AtomicInteger((int) (ProcessHandle.current().pid() * STRIDE % COUNT));
 
     private FreePort() {}
 
