@@ -70,7 +70,7 @@ class LossTest(unittest.TestCase):
 
 
 class TrialsTest(unittest.TestCase):
-    def needless_after_interruption(self, fault, changes):
+    def needless_after_interruption(self, fault: str, changes: int) -> int:
         monitor = SimpleNamespace(leader_changes=0)
         trials = Trials(None, monitor, 1, 1, lambda: True)
         with self.assertRaises(KeyboardInterrupt), trials.accounting_for(FAULTS[fault]):
@@ -78,11 +78,11 @@ class TrialsTest(unittest.TestCase):
             raise KeyboardInterrupt
         return trials.needless_failovers()
 
-    def test_an_interrupted_fault_on_the_primary_accounts_for_one_failover(self):
+    def test_an_interrupted_fault_on_the_primary_accounts_for_one_failover(self) -> None:
         self.assertEqual(self.needless_after_interruption("cut", 1), 0)
         self.assertEqual(self.needless_after_interruption("cut", 2), 1)
 
-    def test_a_fault_on_a_standby_accounts_for_none(self):
+    def test_a_fault_on_a_standby_accounts_for_none(self) -> None:
         self.assertEqual(self.needless_after_interruption("standby-host", 1), 1)
 
 
