@@ -26,8 +26,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Timeout(120)
+@ExtendWith(EtcdClientLoaded.class)
 class EtcdLeaderLeaseIT {
 
     private static final Duration TTL = Duration.ofSeconds(3);

@@ -19,8 +19,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Timeout(120)
+@ExtendWith(EtcdClientLoaded.class)
 class EtcdLeaderWatchIT {
 
     private static final ClusterName CLUSTER = new ClusterName("pg-test");
