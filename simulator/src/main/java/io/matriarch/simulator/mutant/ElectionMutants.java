@@ -133,8 +133,7 @@ final class ElectionMutants {
                 mutant(
                         "fence-without-answer-is-done",
                         "a fence that gave no answer counts as one that succeeded",
-                        theLeaseRunsOutAs(new Fault.AgentKilled(Target.LEADER))
-                                .and(0.5, 0.9, 40, new Fault.LoginsBroken(Target.LEADER, true)),
+                        theLeaseRunsOutWhileLoginsHang(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall("cluster.Sightings#add", "node.NodeNews$FenceEnded#outcome", HOOKS + "hopeful")),
                 mutant(
@@ -206,10 +205,11 @@ final class ElectionMutants {
     }
 
     /** Nothing is heard from the leader, just as its lease runs out and before its agent has stopped it for that. */
-    private static Exposure.Scripted theLeaseRunsOutAs(Fault fault) {
+    private static Exposure theLeaseRunsOutWhileLoginsHang() {
         return strike(1, 1, 42, new Fault.CutFromEtcd(Target.LEADER))
-                .and(6.5, 8.2, 34, fault)
-                .whileOneIsNotHeard();
+                .and(6.5, 8.2, 0, new Fault.AgentKilled(Target.LEADER))
+                .whileOneIsNotHeard()
+                .and(0.5, 0.9, 40, new Fault.LoginsBroken(Target.LEADER, true));
     }
 
     /** So its host answers and it does not; its deadman waits by a slow clock. */
