@@ -19,6 +19,7 @@ class Outcome:
     lost_bytes: int | None  # None: unknown, or lost without a timeline switch
     needless_failovers: int  # changes of leader beyond the one that a fault of the primary justifies
     refused: bool = False  # Matriarch's journal says that it refused a failover
+    remainder_bytes: int = 0  # the part of lost_bytes that was acknowledged in the last 0.5 s
 
     def sentence(self) -> str:
         parts = [
@@ -29,7 +30,7 @@ class Outcome:
         if self.refused:
             parts[0] += " (failover refused)"
         if self.lost_bytes:
-            parts[1] += f" ({self.lost_bytes:,} bytes of WAL)"
+            parts[1] += f" ({self.lost_bytes:,} bytes of WAL, {self.remainder_bytes:,} in the last 0.5 s)"
         if self.two_writable_s:
             parts.append(f"two primaries for {self.two_writable_s:.2f} s")
         if self.needless_failovers:

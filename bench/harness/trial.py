@@ -74,7 +74,7 @@ class Trials:
         after = self.monitor.now()
         changes = after.leader_changes - before.leader_changes
         justified = min(changes, fault.justified_leader_changes)
-        lost, lost_bytes = self._loss(writes, before, after)
+        lost, lost_bytes, remainder_bytes = self._loss(writes, before, after)
         two_writable = writes.seen.two_writable(self.hosts.address(before.primary), at) if changes == 1 else 0.0
         return Outcome(
             fault=fault.key,
@@ -90,6 +90,7 @@ class Trials:
             lost=lost,
             lost_bytes=lost_bytes,
             needless_failovers=changes - justified,
+            remainder_bytes=remainder_bytes,
         )
 
     def _await_rejoin(self, writes: Writes, at: float) -> float | None:
@@ -108,8 +109,8 @@ class Trials:
             return None
         return max(at, self.monitor.now().whole_at)
 
-    def _loss(self, writes: Writes, before: Topology, after: Topology) -> tuple[int | None, int | None]:
+    def _loss(self, writes: Writes, before: Topology, after: Topology) -> tuple[int | None, int | None, int]:
         try:
             return writes.loss(before.timeline, after)
         except LabError:
-            return None, None
+            return None, None, 0

@@ -4,7 +4,7 @@ import itertools
 import subprocess
 
 from harness.hosts import Hosts
-from harness.loss import lost_bytes, switch_point
+from harness.loss import lost_bytes, remainder_bytes, switch_point
 from harness.topology import Topology
 from lab import Writer
 from observed import Observation
@@ -33,14 +33,15 @@ class Writes:
         self.seen.read()
         return self.seen.others_since(self._hosts.address(other_than) if other_than else "", since)
 
-    def loss(self, old_timeline: int, now: Topology) -> tuple[int, int | None]:
-        """After close(): how many acknowledged writes the primary lacks, and how many bytes of WAL that is."""
+    def loss(self, old_timeline: int, now: Topology) -> tuple[int, int | None, int]:
+        """After close(): how many acknowledged writes the primary lacks, their bytes of WAL, and the remainder."""
         stored = set(self._hosts.psql(now.primary, f"select seq from w where seq >= {self._first * 10**9}"))
-        lost = [write.lsn for write in self.seen.writes if str(write.seq) not in stored]
+        lost = [(write.at, write.lsn) for write in self.seen.writes if str(write.seq) not in stored]
         history = []
         if lost and now.timeline != old_timeline:
             history = self._hosts.psql(now.primary, f"select pg_read_file('pg_wal/{now.timeline:08X}.history')")
-        return len(lost), lost_bytes(lost, switch_point(history, old_timeline))
+        switch = switch_point(history, old_timeline)
+        return len(lost), lost_bytes([position for _, position in lost], switch), remainder_bytes(lost, switch)
 
     def _start(self, on: str, targets: list[str], first: int, wal_bytes: int) -> Writer:
         hosts = self._hosts

@@ -121,7 +121,7 @@ class ModeRun:
             raise LabError("no write was acknowledged during the load")
         load.tps = pgbench.tps(began)
         load.longest_gap_s = round(writes.seen.outage(began, until), 2)
-        load.lost, _ = writes.loss(timeline, monitor.now())
+        load.lost, _, _ = writes.loss(timeline, monitor.now())
 
     def _fault_phase(self, monitor: Monitor) -> None:
         result, generator = self.result, random.Random(f"{self.seed} faults")

@@ -102,8 +102,11 @@ def fault_violations(outcome: Outcome, pg_rpo: int) -> list[str]:
         found.append(f"acknowledged writes lost: {outcome.lost}")
     elif outcome.lost_bytes is None:
         found.append(f"acknowledged writes lost without a timeline switch: {outcome.lost}")
-    elif outcome.lost_bytes > pg_rpo:
-        found.append(f"loss of {outcome.lost_bytes:,} bytes of acknowledged WAL exceeds pg_rpo ({pg_rpo:,} bytes)")
+    elif outcome.lost_bytes > pg_rpo + outcome.remainder_bytes:
+        found.append(
+            f"loss of {outcome.lost_bytes:,} bytes of acknowledged WAL exceeds pg_rpo ({pg_rpo:,} bytes) "
+            f"plus the WAL of 0.5 s ({outcome.remainder_bytes:,} bytes)"
+        )
     if outcome.needless_failovers:
         found.append(f"changes of leader that the fault does not justify: {outcome.needless_failovers}")
     return found

@@ -2,7 +2,7 @@ import unittest
 from types import SimpleNamespace
 
 from harness.faults import FAULTS
-from harness.loss import lost_bytes, switch_point
+from harness.loss import lost_bytes, remainder_bytes, switch_point
 from harness.processes import has_role
 from harness.topology import Sample, Topology
 from harness.trial import Trials
@@ -61,6 +61,11 @@ class LossTest(unittest.TestCase):
 
     def test_counts_from_the_switch_to_the_last_lost_write(self) -> None:
         self.assertEqual(lost_bytes([1500, 4000, 2000], 1000), 3000)
+
+    def test_the_remainder_is_the_last_half_second_of_lost_writes(self) -> None:
+        self.assertEqual(remainder_bytes([(1.0, 1500), (1.4, 2000), (1.6, 2500), (2.0, 4000)], 1000), 2000)
+        self.assertEqual(remainder_bytes([(1.0, 1500)], 1000), 500)
+        self.assertEqual(remainder_bytes([], None), 0)
 
     def test_a_write_lost_before_the_switch_extends_the_loss(self) -> None:
         self.assertEqual(lost_bytes([200, 1500], 1000), 1300)

@@ -18,6 +18,8 @@ class FaultVerdictTest(unittest.TestCase):
     def test_each_rule_fails_alone(self) -> None:
         for pg_rpo, changes, expected in (
             (MIB, {"lost": 9, "lost_bytes": MIB + 1}, "exceeds pg_rpo"),
+            (MIB, {"lost": 9, "lost_bytes": 2 * MIB + 1, "remainder_bytes": MIB}, "exceeds pg_rpo"),
+            (0, {"lost": 1, "lost_bytes": 9, "remainder_bytes": 9}, "writes lost: 1"),
             (0, {"lost": 1, "lost_bytes": 0}, "writes lost: 1"),
             (MIB, {"fault": "switchover", "lost": 1, "lost_bytes": 100}, "writes lost: 1"),
             (MIB, {"lost": 1, "lost_bytes": None}, "without a timeline switch"),
