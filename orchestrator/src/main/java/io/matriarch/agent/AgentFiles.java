@@ -48,9 +48,8 @@ public final class AgentFiles implements AutoCloseable {
      * @throws IOException when another agent has it, or it cannot be written
      */
     public static AgentFiles open(Path base, InstanceId instance) throws IOException {
-        var home = base.resolve(instance.value());
-        Files.createDirectories(home);
-        var directory = home.resolve("agent");
+        Files.createDirectories(base.resolve(instance.value()));
+        var directory = directory(base, instance);
         if (!Files.isDirectory(directory)) {
             Files.createDirectory(directory, PRIVATE_DIRECTORY);
         }
@@ -60,8 +59,37 @@ public final class AgentFiles implements AutoCloseable {
             throw new IOException("another agent of " + instance + " runs already");
         }
         var files = new AgentFiles(directory, lock);
-        files.write("agent.pid", ProcessHandle.current().pid() + "\n");
+        // In this order, so that a socket found beside this process id is this process's.
+        Files.deleteIfExists(directory.resolve("agent.sock"));
+        Files.deleteIfExists(directory.resolve("socket-path"));
+        // Not synced: it means nothing after a reboot, and a busy disk must not delay the first renewal of the lease.
+        Files.writeString(
+                directory.resolve("agent.pid"), ProcessHandle.current().pid() + "\n");
         return files;
+    }
+
+    static Path directory(Path base, InstanceId instance) {
+        return base.resolve(instance.value()).resolve("agent");
+    }
+
+    /** Whether no agent holds the lock in {@code directory}. Only for a process that does not hold it: closing the file would release it. */
+    static boolean isFree(Path directory) {
+        try (var lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
+            return locked(lock);
+        } catch (IOException unusable) {
+            // Opening the files says what is wrong.
+            return true;
+        }
+    }
+
+    /** Whether that process is the agent that holds the lock in {@code directory}. */
+    static boolean isHeldBy(Path directory, long processId) {
+        try {
+            return !isFree(directory)
+                    && Files.readString(directory.resolve("agent.pid")).strip().equals(Long.toString(processId));
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     private static boolean locked(FileChannel channel) throws IOException {
@@ -109,8 +137,6 @@ public final class AgentFiles implements AutoCloseable {
     /** Where the control socket shall be; tells those who look for it when that is not the usual place. */
     Path socket() throws IOException {
         var usual = directory.resolve("agent.sock");
-        Files.deleteIfExists(usual);
-        Files.deleteIfExists(directory.resolve("socket-path"));
         if (isShortEnough(usual)) {
             return usual;
         }

@@ -16,6 +16,7 @@ import io.matriarch.agent.sidecar.Troubles;
 import io.matriarch.lease.EtcdAddressKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdLeaderLease;
+import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.runtime.Pause;
@@ -64,6 +65,19 @@ public final class AgentMain {
      * @return an exit code
      */
     public static int run(Path configFile) {
+        return run(configFile, List.of());
+    }
+
+    /**
+     * Like {@link #run(Path)}, in place of the agent that runs now. That one works until this one is ready.
+     *
+     * @param processId of the running agent; a process that is not the agent of this instance is left alone
+     */
+    public static int replace(Path configFile, long processId) {
+        return run(configFile, ProcessHandle.of(processId).stream().toList());
+    }
+
+    private static int run(Path configFile, List<ProcessHandle> replaced) {
         AgentConfig config;
         try {
             config = AgentFiles.config(configFile);
@@ -74,7 +88,7 @@ public final class AgentMain {
         MDC.put("cluster", config.instance().cluster().value());
         MDC.put("node", config.instance().value());
         try {
-            return run(config);
+            return run(config, replaced);
         } catch (IOException | IllegalArgumentException impossible) {
             LOG.error("the agent of {} cannot run: {}", config.instance(), impossible.getMessage());
             return CANNOT_START;
@@ -84,7 +98,7 @@ public final class AgentMain {
         }
     }
 
-    private static int run(AgentConfig config) throws IOException, InterruptedException {
+    private static int run(AgentConfig config, List<ProcessHandle> replaced) throws IOException, InterruptedException {
         var ticker = Ticker.system();
         var base = Path.of(config.baseDirectory());
         var home = Home.below(
@@ -94,7 +108,9 @@ public final class AgentMain {
         var troubles = new Troubles();
         var gone = new CountDownLatch(1);
         var admission = new EtcdAdmission(config.etcdAccess().orElse(EtcdAccess.OPEN));
-        try (var files = AgentFiles.open(base, config.instance());
+        try (var lease = new EtcdLeaderLease(
+                        config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
+                var files = open(config, replaced, lease, waiting);
                 var extensions = ExtensionInstaller.start(home.directory(), why -> troubles.tell("extensions", why));
                 var server = new LocalPostgres(
                         home,
@@ -104,8 +120,6 @@ public final class AgentMain {
                         ticker,
                         Pause.real(),
                         InstantSource.system());
-                var lease = new EtcdLeaderLease(
-                        config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
                 var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data()), waiting);
                 var sidecars = new SidecarKeeper(home.directory(), account, waiting, troubles);
                 var claims = new EtcdAddressKey(
@@ -140,6 +154,16 @@ public final class AgentMain {
         } finally {
             gone.countDown();
         }
+    }
+
+    private static AgentFiles open(AgentConfig config, List<ProcessHandle> replaced, LeaderLease lease, Waiting waiting)
+            throws IOException {
+        var base = Path.of(config.baseDirectory());
+        for (var old : replaced) {
+            AgentReplacement.prepare(config, lease, waiting);
+            AgentReplacement.end(old, AgentFiles.directory(base, config.instance()), waiting);
+        }
+        return AgentFiles.open(base, config.instance());
     }
 
     private static void await(CountDownLatch gone) {

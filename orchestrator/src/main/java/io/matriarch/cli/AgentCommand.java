@@ -1,6 +1,8 @@
 package io.matriarch.cli;
 
+import io.matriarch.agent.AgentMain;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,14 +24,15 @@ final class AgentCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", required = true, description = "What the orchestrator wrote.")
     private @Nullable Path config;
 
-    private final Program program;
-
-    AgentCommand(Program program) {
-        this.program = program;
-    }
+    @Option(
+            names = "--replace",
+            paramLabel = "PID",
+            description = "End the running agent with that process id as soon as this one is ready.")
+    private @Nullable Long replaced;
 
     @Override
-    public Integer call() throws Exception {
-        return program.run(config);
+    public Integer call() {
+        var file = Objects.requireNonNull(config);
+        return replaced == null ? AgentMain.run(file) : AgentMain.replace(file, replaced);
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.cli;
 
-import io.matriarch.agent.AgentMain;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -10,7 +9,6 @@ import io.matriarch.runtime.Ticker;
 import io.matriarch.server.Server;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Function;
@@ -79,10 +77,15 @@ public final class Main implements Runnable {
     /** Runs one command line and says what to exit with. */
     static int run(Shell shell, String... args) {
         var commands = new CommandLine(new Main());
-        for (var command : commands(shell)) {
-            commands.addSubcommand(command);
+        if (args.length > 0 && args[0].equals("agent")) {
+            // A restarted agent has seconds to renew a lease, and building the other commands takes part of them.
+            commands.addSubcommand(new AgentCommand());
+        } else {
+            for (var command : commands(shell)) {
+                commands.addSubcommand(command);
+            }
+            ServiceLoader.load(Subcommand.class).forEach(commands::addSubcommand);
         }
-        ServiceLoader.load(Subcommand.class).forEach(commands::addSubcommand);
         return commands.setOut(shell.out())
                 .setErr(shell.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -96,7 +99,7 @@ public final class Main implements Runnable {
     private static Object[] commands(Shell shell) {
         return new Object[] {
             new ServerCommand(config -> Server.run(Optional.ofNullable(config), shell.environment(), shell.err())),
-            new AgentCommand(config -> AgentMain.run(Objects.requireNonNull(config))),
+            new AgentCommand(),
             new ApplyCommand(shell),
             new ListCommand(shell),
             new ServicesCommand(shell),

@@ -100,6 +100,16 @@ final class AgentHost {
 
     /** Starts the agent and waits until it listens; returns where. */
     String start(Survey survey, AgentConfig config) throws SshFailure {
+        return start(survey, config, "");
+    }
+
+    /** Like {@link #start}; the new agent ends {@code old} when it is ready to take its place. */
+    String replace(RunningAgent old, Survey survey, AgentConfig config) throws SshFailure {
+        return start(survey, config, Long.toString(old.processId()));
+    }
+
+    /** @param replaced a process id, or empty */
+    private String start(Survey survey, AgentConfig config, String replaced) throws SshFailure {
         var java = survey.javaHome().orElseThrow(() -> new SshFailure(Reach.AGENT_UNREACHABLE, noJava()));
         var written = session.feed(RemoteScript.CONFIG, List.of(home), AgentLines.file(config));
         if (!written.succeeded()) {
@@ -109,7 +119,11 @@ final class AgentHost {
         var arguments = new ArrayList<String>();
         arguments.add(jar.name());
         arguments.add(tenths(installation.startPatience()));
+        arguments.add(replaced);
         arguments.addAll(command(java));
+        if (!replaced.isEmpty()) {
+            arguments.addAll(List.of("--replace", replaced));
+        }
         var patience = installation.startPatience().plus(settings.callPatience());
         var answer = checked(session.run(RemoteScript.START, patience, withHome(arguments)));
         if (answer.says("died")) {
@@ -120,9 +134,9 @@ final class AgentHost {
         return socketIn(answer);
     }
 
-    /** Ends the agent, by force when it has not gone by itself within {@code patience}; PostgreSQL runs on. */
-    void endAgent(Duration patience) throws SshFailure {
-        run(RemoteScript.END_AGENT, List.of(tenths(patience)));
+    /** Kills the agent; PostgreSQL runs on. */
+    void endAgent() throws SshFailure {
+        run(RemoteScript.END_AGENT, List.of());
     }
 
     /** A heap for what an agent does, and start-up before throughput: it has seconds to be back after it was replaced. */

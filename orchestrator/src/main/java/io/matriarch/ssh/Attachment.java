@@ -17,10 +17,11 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The way from a fresh SSH connection to an agent of the right build that answers. An agent that runs and is well is left alone;
- * one of another build is asked to retire, one that does not answer is killed. PostgreSQL runs on in each case: the next agent
+ * one of another build is ended by its successor, one that does not answer is killed. PostgreSQL runs on in each case: the next agent
  * adopts it.
  *
  * @param hello of this orchestrator, and no other
@@ -39,9 +40,6 @@ record Attachment(
         Consumer<String> progress) {
 
     private static final Duration POLL = Duration.ofMillis(50);
-
-    /** An agent that was asked to retire has that long to close its lease client and go. */
-    private static final Duration RETIREMENT = Duration.ofSeconds(3);
 
     /** An agent that answers. */
     record Attached(AgentChannel channel, FromAgent.Welcome welcome) {}
@@ -73,7 +71,8 @@ record Attachment(
             when running.sameBuild() -> accept(channel, welcome, profile);
             case Greeting.Welcomed(var channel, var welcome) -> {
                 progress.accept("replacing the agent of build " + welcome.build());
-                yield replace(channel, survey, profile);
+                channel.close();
+                yield replace(running, survey, profile);
             }
             case Greeting.Refused(var why)
             when running.listens() ->
@@ -84,7 +83,7 @@ record Attachment(
             case Greeting.Failure failure -> {
                 var why = failure.why();
                 progress.accept("replacing the agent, process %d: %s".formatted(running.processId(), why));
-                host.endAgent(Duration.ZERO);
+                host.endAgent();
                 if (!running.sameBuild()) {
                     ensureJar(survey);
                 }
@@ -119,14 +118,17 @@ record Attachment(
      * Whatever takes long is done while the old one still works, and no two on a machine are replaced at a time: each has to be back before
      * the lease of its server is over.
      */
-    private Attached replace(AgentChannel old, Survey survey, NodeProfile profile)
+    private Attached replace(RunningAgent old, Survey survey, NodeProfile profile)
             throws SshFailure, InterruptedException {
         ensureJar(survey);
         var lock = machines.apply(survey.machine());
         lock.lockInterruptibly();
         try {
-            retire(old);
-            return start(survey, profile);
+            return greetStarted(
+                    host.replace(old, survey, configs.of(profile)),
+                    profile,
+                    welcome -> welcome.processId() != old.processId());
+
         } finally {
             lock.unlock();
         }
@@ -142,19 +144,20 @@ record Attachment(
         }
     }
 
-    private void retire(AgentChannel channel) throws SshFailure {
-        try (channel) {
-            channel.send(new ToAgent.Retire(false));
-        } catch (IOException deaf) {
-            progress.accept("the old agent does not listen: " + deaf.getMessage());
-        }
-        host.endAgent(RETIREMENT);
+    private Attached start(Survey survey, NodeProfile profile) throws SshFailure, InterruptedException {
+        return greetStarted(host.start(survey, configs.of(profile)), profile, _ -> true);
     }
 
-    private Attached start(Survey survey, NodeProfile profile) throws SshFailure, InterruptedException {
-        var socket = host.start(survey, configs.of(profile));
+    private Attached greetStarted(String socket, NodeProfile profile, Predicate<FromAgent.Welcome> isNew)
+            throws SshFailure, InterruptedException {
         return switch (greet(socket, installation.startPatience(), installation.startPatience())) {
-            case Greeting.Welcomed(var channel, var welcome) -> accept(channel, welcome, profile);
+            case Greeting.Welcomed(var channel, var welcome)
+            when isNew.test(welcome) -> accept(channel, welcome, profile);
+            case Greeting.Welcomed(var channel, var _) -> {
+                channel.close();
+                throw new SshFailure(
+                        Reach.AGENT_UNREACHABLE, "the new agent is still starting; the old one runs meanwhile");
+            }
             case Greeting.Failure failure ->
                 throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent was started, and " + failure.why());
         };

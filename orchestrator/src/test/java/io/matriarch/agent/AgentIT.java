@@ -136,6 +136,33 @@ class AgentIT {
     }
 
     @Test
+    void aReplacementEndsTheOldAgentAndKeepsServerAndLease() throws Exception {
+        var agent = leader();
+        var postmaster = agent.postmaster();
+        var key = etcd.ctl("get", "/pg/pg-agents/leader", "-w", "fields")
+                .lines()
+                .filter(line -> line.contains("Lease"))
+                .toList();
+        agent.replace();
+        agent.channel().awaitReport(LIMIT, AgentIT::leads);
+        assertThat(agent.postmaster()).as("not restarted").isEqualTo(postmaster);
+        assertThat(key).hasSize(1);
+        assertThat(etcd.ctl("get", "/pg/pg-agents/leader", "-w", "fields")).contains(key);
+    }
+
+    @Test
+    void aReplacementEndsNoProcessButTheAgent() throws Exception {
+        var agent = leader();
+        var postmaster = agent.postmaster();
+        var mistaken = agent.launch(List.of("--replace", Long.toString(postmaster)));
+        assertThat(mistaken.waitFor(LIMIT)).isTrue();
+        assertThat(mistaken.exitValue()).isEqualTo(AgentMain.CANNOT_START);
+        assertThat(agent.accepts("SELECT 1")).isTrue();
+        assertThat(agent.postmaster()).isEqualTo(postmaster);
+        assertThat(agent.rest("/primary")).isEqualTo(200);
+    }
+
+    @Test
     void leavesPostgresRunningWhenItIsTerminated() throws Exception {
         var agent = leader();
         agent.terminateAgent();

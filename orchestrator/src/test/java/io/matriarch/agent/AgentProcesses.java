@@ -157,29 +157,45 @@ final class AgentProcesses implements AutoCloseable {
 
         /** Starts the JVM and attaches to it. */
         Agent start() throws IOException {
+            return awaitAttached(launch(List.of()));
+        }
+
+        /** Starts another JVM in place of the one that runs, and attaches to it. */
+        Agent replace() throws IOException {
+            var old = Objects.requireNonNull(process);
+            var started = launch(List.of("--replace", Long.toString(old.pid())));
+            Eventually.within(LIMIT, () -> !old.isAlive());
+            return awaitAttached(started);
+        }
+
+        Process launch(List<String> options) throws IOException {
             Files.createDirectories(home.resolve("agent"));
             var file = home.resolve("agent/config.json");
             Files.writeString(file, AgentJson.write(config));
-            var started = new ProcessBuilder(List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx128m",
-                            "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
-                            "--enable-native-access=ALL-UNNAMED",
-                            "--sun-misc-unsafe-memory-access=allow",
-                            // What an operator would read, not what tests do.
-                            "-Dlogback.configurationFile="
-                                    + Path.of("target/classes/logback.xml").toAbsolutePath(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            "io.matriarch.cli.Main",
-                            "agent",
-                            "--config",
-                            file.toString()))
+            var command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-Xmx128m",
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "--enable-native-access=ALL-UNNAMED",
+                    "--sun-misc-unsafe-memory-access=allow",
+                    // What an operator would read, not what tests do.
+                    "-Dlogback.configurationFile="
+                            + Path.of("target/classes/logback.xml").toAbsolutePath(),
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    "io.matriarch.cli.Main",
+                    "agent",
+                    "--config",
+                    file.toString()));
+            command.addAll(options);
+            return new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                     .start();
+        }
+
+        private Agent awaitAttached(Process started) {
             process = started;
             Eventually.within(LIMIT, () -> {
                 if (!started.isAlive()) {

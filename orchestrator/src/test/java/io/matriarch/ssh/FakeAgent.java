@@ -27,7 +27,7 @@ public final class FakeAgent {
 
     private FakeAgent() {}
 
-    /** Runs it: {@code agent --config FILE}. */
+    /** Runs it: {@code agent --config FILE [--replace PID]}. */
     public static void main(String[] args) throws IOException {
         var config = Path.of(args[2]);
         var directory = config.resolveSibling(".");
@@ -35,6 +35,12 @@ public final class FakeAgent {
         if (Files.exists(config.resolveSibling("fail-at-start"))) {
             System.err.println("no heart to go on");
             System.exit(3);
+        }
+        if (args.length > 3) {
+            ProcessHandle.of(Long.parseLong(args[4])).ifPresent(ProcessHandle::destroyForcibly);
+            Files.deleteIfExists(address.getPath());
+            Files.writeString(
+                    config.resolveSibling("agent.pid"), ProcessHandle.current().pid() + "\n");
         }
         try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(address);

@@ -228,15 +228,26 @@ class SshConnectorIT {
     }
 
     @Test
-    void replacesAnAgentOfAnotherBuildByAskingItToRetire() throws IOException {
+    void replacesAnAgentOfAnotherBuild() throws IOException {
         var process = open(FIRST).attached().processId();
         try (var newer = connector("two")) {
             var again = open(newer, FIRST);
             assertThat(again.attached().processId()).isNotEqualTo(process);
         }
-        assertThat(agentFile(FIRST, "received")).content().contains("\"type\":\"retire\"");
+        Eventually.asserting(
+                LIMIT, () -> assertThat(Path.of("/proc/" + process + "/cwd")).doesNotExist());
         assertThat(agentFile(FIRST, AgentJar.of(local.resolve("fake-one.jar")).name()))
                 .doesNotExist();
+    }
+
+    @Test
+    void keepsTheOldAgentWhenItsReplacementDoesNotStart() throws IOException {
+        var process = open(FIRST).attached().processId();
+        Files.createFile(agentFile(FIRST, "fail-at-start"));
+        try (var newer = connector("two")) {
+            assertThat(open(newer, FIRST).lost().why()).contains("no heart to go on");
+        }
+        assertThat(open(FIRST).attached().processId()).isEqualTo(process);
     }
 
     @Test
