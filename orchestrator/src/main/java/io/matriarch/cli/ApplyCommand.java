@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch apply inventory.yml --dry-run",
-            "  matriarch apply inventory.yml",
+            "  matriarch apply inventory.yml --strict",
             "  matriarch apply inventory.yml --no-wait",
             "",
             "A file with anything wrong in it is refused whole, with every error. Instances that the file lacks are kept."
@@ -33,6 +33,9 @@ final class ApplyCommand extends ClientCommand {
 
     @Option(names = "--dry-run", description = "Only print the plan.")
     private boolean dryRun;
+
+    @Option(names = "--strict", description = "Refuse an inventory with an unknown key, such as a misspelled one.")
+    private boolean strict;
 
     @Option(names = "--no-wait", description = "Only begin it.")
     private boolean noWait;
@@ -53,8 +56,12 @@ final class ApplyCommand extends ClientCommand {
     @Override
     int run(ServerClient server) {
         var text = InventoryFile.read(file);
-        var request =
-                new ApplyRequest(file.toString(), text, Optional.of(dryRun), Optional.of(NamedFiles.of(file, text)));
+        var request = new ApplyRequest(
+                file.toString(),
+                text,
+                Optional.of(dryRun),
+                Optional.of(NamedFiles.of(file, text)),
+                Optional.of(strict).filter(on -> on));
         var plan = server.post(Paths.APPLY, request, ApplyBody.class);
         PlanStory.lines(plan).forEach(shell()::say);
         if (dryRun) {

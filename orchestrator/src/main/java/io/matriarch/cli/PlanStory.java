@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.http.wire.ApplyBody.Notice;
+import io.matriarch.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,6 +22,17 @@ final class PlanStory {
             lines.add("  the file declares no PostgreSQL cluster");
         }
         body.steps().forEach(step -> lines.add((step.changes() ? "  + " : "  = ") + step.sentence()));
+        body.clusters()
+                .forEach(cluster ->
+                        cluster.durability().ifPresent(durability -> lines.add(line(cluster.name(), durability))));
+        body.notices().stream()
+                .filter(notice -> notice.suggestion().isPresent())
+                .limit(MOST_SENTENCES)
+                .forEach(notice -> lines.add("  warning: line %d: %s is unknown and has no effect; did you mean %s?"
+                        .formatted(
+                                notice.line(),
+                                key(notice.path()),
+                                notice.suggestion().orElseThrow())));
         condense(body.notices(), "unknown", "unknown and kept", lines);
         condense(body.notices(), "not-acted-on-yet", "kept, and not acted on in this version", lines);
         condense(body.notices(), "of-another-module", "of other modules, and left to them", lines);
@@ -31,6 +43,14 @@ final class PlanStory {
                 .toList();
         lines.addAll(adjusted.subList(0, Math.min(MOST_SENTENCES, adjusted.size())));
         return lines;
+    }
+
+    private static String line(String cluster, ApplyBody.Durability durability) {
+        var loss = durability.rpoBytes() == 0
+                ? "no acknowledged write (pg_rpo 0)"
+                : "acknowledged writes (pg_rpo %s)".formatted(Amounts.bytes(durability.rpoBytes()));
+        return "  durability of %s: %s; a failover %s %s"
+                .formatted(cluster, durability.mode(), durability.rpoBytes() == 0 ? "loses" : "may lose", loss);
     }
 
     private static void condense(List<Notice> notices, String kind, String words, List<String> into) {

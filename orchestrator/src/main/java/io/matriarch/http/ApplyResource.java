@@ -14,6 +14,7 @@ import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.InventoryError;
+import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.UnsaidBackups;
@@ -89,9 +90,29 @@ final class ApplyResource {
     private static Inventory read(ApplyRequest request) {
         return switch (InventoryParser.parse(
                 Shown.of(request.file()), request.text(), request.files().orElseGet(TreeMap::new))) {
-            case InventoryReading.Accepted accepted -> accepted.inventory();
+            case InventoryReading.Accepted accepted ->
+                request.strict().orElse(false) ? withoutUnknownKeys(accepted.inventory()) : accepted.inventory();
             case InventoryReading.Refused refused -> throw refused(refused.errors());
         };
+    }
+
+    private static Inventory withoutUnknownKeys(Inventory inventory) {
+        var errors = inventory.notices().stream()
+                .filter(notice -> notice.kind() == InventoryNotice.Kind.UNKNOWN)
+                .map(notice -> new InventoryError(
+                        inventory.file(),
+                        notice.path(),
+                        notice.line(),
+                        "",
+                        "unknown key, refused in strict mode"
+                                + notice.suggestion()
+                                        .map("; did you mean %s?"::formatted)
+                                        .orElse("")))
+                .toList();
+        if (!errors.isEmpty()) {
+            throw refused(errors);
+        }
+        return inventory;
     }
 
     /** What somebody has changed by hand on the leaders of clusters that are declared and there. */
@@ -307,7 +328,8 @@ final class ApplyResource {
                             .map(InstanceSpec::id)
                             .map(InstanceId::value)
                             .toList(),
-                    Optional.ofNullable(answers.get(spec.name())));
+                    Optional.ofNullable(answers.get(spec.name())),
+                    Optional.of(ApplyBody.Durability.of(spec.settings())));
         }
     }
 }

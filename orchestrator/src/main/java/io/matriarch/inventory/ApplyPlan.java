@@ -308,17 +308,11 @@ public record ApplyPlan(List<PlanStep> steps) {
                 ClusterName name, ClusterSettings present, ClusterSettings declared, Optional<Integer> substitute) {
             SettingDifference.between(present, declared).stream()
                     .filter(difference -> switch (difference.field()) {
-                        case "pg_checksum",
-                                "pg_encoding",
-                                "pg_locale",
-                                "pg_namespace",
-                                "pg_port",
-                                ReplicationRole.KEY -> true;
                         case "pg_version" ->
                             present.majorVersion().isPresent()
                                     && declared.majorVersion().isPresent()
                                     && !declared.majorVersion().equals(substitute);
-                        default -> false;
+                        default -> InventoryKeys.isFixed(difference.field());
                     })
                     .forEach(difference -> add(
                             "%s.%s".formatted(name, difference.field()),

@@ -5,7 +5,6 @@ import io.matriarch.protocol.spec.BackupSchedule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Backups: whether, where to and for how long. Where the inventory says nothing of pgBackRest, nor when to take them, {@link UnsaidBackups}
@@ -15,10 +14,6 @@ final class BackupReader {
 
     /** Whoever declares one of these has said whether there are backups. */
     static final List<String> DECISIVE = List.of("pgbackrest_enabled", "pgbackrest_method", "pgbackrest_repo");
-
-    static final List<String> KEYS = Stream.concat(
-                    DECISIVE.stream(), Stream.of("pgbackrest_init_backup", "pg_crontab", "node_crontab"))
-            .toList();
 
     private static final String REPOSITORIES =
             "pgbackrest_repo is a mapping of repositories by name, each with its options";

@@ -4,14 +4,10 @@ import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.AccessSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.Farewell.Kind;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.spec.TuningSpec;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** PostgreSQL hosts to clusters: what each of them is, and what all of one cluster have to agree on. */
 final class ClusterReader {
@@ -188,82 +182,29 @@ final class ClusterReader {
         if (ofPrimary.equals(ofMember)) {
             return;
         }
-        for (var field : SharedField.ALL) {
-            var wanted = field.of().apply(ofPrimary.settings());
-            if (wanted.equals(field.of().apply(ofMember.settings()))) {
+        for (var field : InventoryKeys.all()) {
+            if (!field.differs(ofPrimary.settings(), ofMember.settings())) {
                 continue;
             }
-            var at =
-                    member.host().get(field.key()).orElseGet(() -> member.host().where());
+            var at = member.host()
+                    .get(field.name())
+                    .orElseGet(() -> member.host().where());
             var who = "the primary of %s, %s, has another"
                     .formatted(name, primary.host().host());
-            if (field.mustAgree()) {
+            if (field.scope() == InventoryKey.Scope.SAME_ON_ALL_HOSTS) {
                 reader.findings()
                         .error(
                                 at.path(),
                                 at.line(),
                                 member.host()
-                                        .get(field.key())
+                                        .get(field.name())
                                         .map(Findings::shown)
                                         .orElse(""),
-                                "all instances of a cluster have the same %s; %s".formatted(field.key(), who));
+                                "all instances of a cluster have the same %s; %s".formatted(field.name(), who));
             } else {
                 reader.findings()
-                        .adjusted(at, "%s is of the whole cluster: %s, which is taken".formatted(field.key(), who));
+                        .adjusted(at, "%s is of the whole cluster: %s, which is taken".formatted(field.name(), who));
             }
-        }
-    }
-
-    /**
-     * What belongs to a cluster and not to an instance.
-     *
-     * @param mustAgree whether instances that differ contradict one another; otherwise the primary's is taken
-     */
-    private record SharedField(String key, boolean mustAgree, Function<ClusterSettings, Object> of) {
-
-        static final List<SharedField> ALL = List.of(
-                new SharedField("pg_rto", true, ClusterSettings::rto),
-                new SharedField("pg_rpo", true, ClusterSettings::rpoBytes),
-                new SharedField("pg_namespace", true, ClusterSettings::namespace),
-                new SharedField("pg_port", true, ClusterSettings::port),
-                new SharedField(
-                        "pg_listen", false, settings -> settings.around().listen()),
-                new SharedField("patroni_port", true, ClusterSettings::restPort),
-                new SharedField("pg_version", true, ClusterSettings::majorVersion),
-                new SharedField("pg_checksum", true, ClusterSettings::checksums),
-                new SharedField(
-                        ReplicationRole.KEY, true, settings -> settings.inside().replicationRole()),
-                new SharedField("pg_safeguard", true, ClusterSettings::isGuarded),
-                new SharedField("pg_encoding", false, ClusterSettings::encoding),
-                new SharedField("pg_locale", false, ClusterSettings::locale),
-                new SharedField("pg_users", false, settings -> withFarewells(Kind.ROLE, settings.roles(), settings)),
-                new SharedField(
-                        "pg_databases",
-                        false,
-                        settings -> withFarewells(Kind.DATABASE, settings.databases(), settings)),
-                new SharedField(
-                        "pg_default_privileges",
-                        false,
-                        settings -> settings.inside().privileges()),
-                new SharedField("pg_pitr", false, settings -> settings.inside().origin()),
-                new SharedField(
-                        "pg_conf", false, settings -> settings.inside().tuning().map(TuningSpec::kind)),
-                new SharedField(
-                        "pg_shared_buffer_ratio",
-                        false,
-                        settings -> settings.inside().tuning().map(TuningSpec::bufferShare)),
-                new SharedField(
-                        "pg_services",
-                        false,
-                        settings -> settings.around()
-                                .withAccessToPooler(AccessSpec.NONE)
-                                .withListen(Optional.empty())));
-
-        private static Object withFarewells(Kind kind, List<?> those, ClusterSettings settings) {
-            return Stream.concat(
-                            those.stream(),
-                            settings.inside().farewells().stream().filter(farewell -> farewell.kind() == kind))
-                    .toList();
         }
     }
 }

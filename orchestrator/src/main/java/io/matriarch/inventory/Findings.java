@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -63,15 +64,25 @@ final class Findings {
 
     /** A key nobody acts on; said once for each key, with the number of its places. */
     void key(Kind kind, String key, Value value, Supplier<String> sentence) {
+        key(key, value, () -> new InventoryNotice(kind, value.path(), value.line(), sentence.get()));
+    }
+
+    private void key(String key, Value value, Supplier<InventoryNotice> notice) {
         if (keys.size() < MOST_NOTICES || keys.containsKey(key)) {
-            keys.computeIfAbsent(
-                            key,
-                            k -> new KeyNotice(
-                                    new InventoryNotice(kind, value.path(), value.line(), sentence.get()),
-                                    new LinkedHashSet<>()))
+            keys.computeIfAbsent(key, _ -> new KeyNotice(notice.get(), new LinkedHashSet<>()))
                     .places()
                     .add(value.path());
         }
+    }
+
+    /** @param suggestion the known key that it resembles */
+    void unknown(String key, Value value, Supplier<Optional<String>> suggestion) {
+        key(key, value, () -> {
+            var meant = suggestion.get();
+            var sentence = "%s is unknown, kept%s"
+                    .formatted(key, meant.map("; did you mean %s?"::formatted).orElse(""));
+            return new InventoryNotice(Kind.UNKNOWN, value.path(), value.line(), sentence, meant);
+        });
     }
 
     boolean anyErrors() {
@@ -103,7 +114,8 @@ final class Findings {
                         first.kind(),
                         first.path(),
                         first.line(),
-                        "%s (and in %d more place%s)".formatted(first.sentence(), others, others == 1 ? "" : "s"));
+                        "%s (and in %d more place%s)".formatted(first.sentence(), others, others == 1 ? "" : "s"),
+                        first.suggestion());
     }
 
     /** A value for a message: short, and no secret. */

@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.DeclaredRole;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -72,7 +73,7 @@ record Identity(
     }
 
     private static Optional<DeclaredRole> role(Value value, TypedReader reader) {
-        return reader.text(value, ROLE_RULE).flatMap(text -> switch (text) {
+        return reader.text(value, ROLE_RULE).flatMap(text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "primary" -> Optional.of(DeclaredRole.PRIMARY);
             case "replica" -> Optional.of(DeclaredRole.REPLICA);
             case "offline" -> Optional.of(DeclaredRole.OFFLINE);

@@ -1,13 +1,21 @@
 package io.matriarch.inventory;
 
+import java.util.Optional;
+
 /**
  * Something that was read and kept and that people should hear of, although nothing is wrong with it.
  *
  * @param path where it stands first
  * @param line from 1; 0 when unknown
  * @param sentence for people; never quotes values that may be secrets
+ * @param suggestion the known key that an unknown one resembles
  */
-public record InventoryNotice(Kind kind, String path, int line, String sentence) {
+public record InventoryNotice(Kind kind, String path, int line, String sentence, Optional<String> suggestion) {
+
+    /** Without a suggestion. */
+    public InventoryNotice(Kind kind, String path, int line, String sentence) {
+        this(kind, path, line, sentence, Optional.empty());
+    }
 
     /** Why it is mentioned. */
     public enum Kind {

@@ -1,64 +1,22 @@
 package io.matriarch.inventory;
 
+import io.matriarch.inventory.InventoryKey.Scope;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.text.NearMiss;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Which names an inventory may use, and who acts on them. */
 final class KnownKeys {
 
-    private static final List<String> OF_POSTGRES = List.of(
-            "pg_rto",
-            "pg_rpo",
-            "pg_conf",
-            "pg_namespace",
-            "pg_port",
-            "patroni_port",
-            "pg_version",
-            "pg_checksum",
-            "pg_encoding",
-            "pg_locale",
-            "pg_parameters",
-            "pg_max_conn",
-            "pg_shared_buffer_ratio",
-            "pg_libs",
-            "pg_users",
-            "pg_databases",
-            "pg_default_roles",
-            ReplicationRole.KEY,
-            "pg_default_privileges",
-            "pg_default_schemas",
-            "pg_default_extensions",
-            "pg_default_hba_rules",
-            "pg_hba_rules",
-            "pgb_default_hba_rules",
-            "pgb_hba_rules",
-            "pg_pitr",
-            "pg_safeguard",
-            "admin_ip",
-            "node_firewall_intranet");
+    /** From which the settings of a cluster are read. */
+    static final List<String> OF_CLUSTER =
+            InventoryKeys.names(Scope.SAME_ON_ALL_HOSTS, Scope.CLUSTER, Scope.CLUSTER_OR_HOST);
 
-    /** Of a cluster as a whole. */
-    static final List<String> OF_CLUSTER = Stream.of(OF_POSTGRES, KnownAccount.KEYS, PeripheryReader.KEYS)
-            .flatMap(List::stream)
-            .toList();
-
-    private static final List<String> IDENTITY = List.of(
-            "pg_cluster",
-            "pg_seq",
-            "pg_role",
-            "pg_offline_query",
-            "pg_weight",
-            "pg_delay",
-            "pg_upstream",
-            "patroni_tags");
-
-    private static final TreeSet<String> ACTED_ON = new TreeSet<>(
-            Stream.of(OF_CLUSTER, IDENTITY, OwnPasswords.KEYS, List.of("etcd_port", HostLineReader.OF_DNS))
-                    .flatMap(List::stream)
-                    .toList());
+    private static final TreeSet<String> ACTED_ON = new TreeSet<>(InventoryKeys.names(Scope.values()));
 
     /** Known in the PGSQL module, and for later. Those whose value has a type that is worth checking are in LaterKeys. */
     private static final TreeSet<String> LATER = new TreeSet<>(
@@ -125,7 +83,7 @@ final class KnownKeys {
         } else if (isOfAnotherModule(key)) {
             findings.key(Kind.OF_ANOTHER_MODULE, key, value, () -> "%s is another module's, kept".formatted(key));
         } else {
-            findings.key(Kind.UNKNOWN, key, value, () -> "%s is unknown, kept%s".formatted(key, question(key)));
+            findings.unknown(key, value, () -> suggestion(key));
         }
     }
 
@@ -139,9 +97,14 @@ final class KnownKeys {
         return OTHER_NAMES.contains(key) || OTHER_MODULES.contains(prefix);
     }
 
-    private static String question(String key) {
+    private static Optional<String> suggestion(String key) {
         var known = new TreeSet<>(ACTED_ON);
         known.addAll(LATER);
-        return NearMiss.question(key, known);
+        return NearMiss.of(key.toLowerCase(Locale.ROOT), known);
+    }
+
+    /** Whether Ansible reads that key too, so that it may hold what only Ansible understands, such as a template. */
+    static boolean mayBeForOthers(String key) {
+        return isOfAnotherModule(key) || LATER.contains(key);
     }
 }

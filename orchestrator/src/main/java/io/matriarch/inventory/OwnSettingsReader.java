@@ -13,14 +13,7 @@ import java.util.TreeMap;
 final class OwnSettingsReader {
 
     /** Of which an instance may have its own. */
-    private static final List<String> KEYS = List.of(
-            "pg_parameters",
-            "pg_max_conn",
-            "pg_libs",
-            "pg_hba_rules",
-            "pg_default_hba_rules",
-            "pgb_hba_rules",
-            "pgb_default_hba_rules");
+    private static final List<String> KEYS = InventoryKeys.names(InventoryKey.Scope.CLUSTER_OR_HOST);
 
     private final SettingsReader settings;
     private final Findings findings;

@@ -9,7 +9,6 @@ import io.matriarch.protocol.spec.ListenSpec;
 import io.matriarch.protocol.spec.LogsSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.Periphery;
-import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.Encryption;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
@@ -18,42 +17,9 @@ import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** What a cluster has around PostgreSQL. */
 final class PeripheryReader {
-
-    /** The variables that are read here. */
-    static final List<String> KEYS = Stream.concat(
-                    Stream.of(
-                            "pg_default_services",
-                            "pg_services",
-                            "pg_default_service_dest",
-                            "haproxy_enabled",
-                            "haproxy_exporter_port",
-                            "pg_listen",
-                            "pg_vip_enabled",
-                            "pg_vip_address",
-                            "pg_vip_interface",
-                            "pgbouncer_enabled",
-                            "pgbouncer_port",
-                            "pgbouncer_poolmode",
-                            "pgbouncer_sslmode",
-                            "pgbouncer_auth_query",
-                            "pg_exporter_enabled",
-                            "pg_exporter_port",
-                            "pgbouncer_exporter_enabled",
-                            "pgbouncer_exporter_port",
-                            "loki_endpoint",
-                            "promtail_port",
-                            "pg_dns_suffix",
-                            "pg_dns_target",
-                            ExtensionReader.KEY),
-                    BackupReader.KEYS.stream())
-            .toList();
-
-    private static final String POOLER_PORT_RULE =
-            "pgbouncer_port is a port from 1 to 65534; it and the next one are the pooler's, and nobody else's";
 
     private static final Pattern ENDPOINT =
             Pattern.compile("https?://(?:[\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/|/loki/api/v1/push)?");
@@ -102,17 +68,12 @@ final class PeripheryReader {
     }
 
     private Optional<PoolerSpec> pooler(HostVariables host, List<PooledUser> users, List<PooledDatabase> databases) {
-        if (!host.get("pgbouncer_enabled").flatMap(reader::bool).orElse(true)) {
+        if (!InventoryKeys.POOLER.of(host, reader)) {
             return Optional.empty();
         }
-        int port = host.get("pgbouncer_port")
-                .flatMap(at -> reader.integer(at, 1, 65_534, POOLER_PORT_RULE))
-                .map(Math::toIntExact)
-                .orElse(PoolerSpec.DEFAULT_PORT);
-        var mode = host.get("pgbouncer_poolmode")
-                .flatMap(at -> PoolFields.mode(reader, at))
-                .orElse(PoolMode.TRANSACTION);
-        var asks = host.get("pgbouncer_auth_query").flatMap(reader::bool).orElse(false);
+        int port = InventoryKeys.POOLER_PORT.of(host, reader);
+        var mode = InventoryKeys.POOL_MODE.of(host, reader);
+        boolean asks = InventoryKeys.AUTH_QUERY.of(host, reader);
         if (!asks && databases.stream().anyMatch(database -> database.asker().isPresent())) {
             reader.findings().adjusted(host.where(), "pool_auth_user counts only with pgbouncer_auth_query: true");
         }
@@ -174,11 +135,10 @@ final class PeripheryReader {
     }
 
     private Optional<BalancerSpec> balancer(HostVariables host) {
-        if (!host.get("haproxy_enabled").flatMap(reader::bool).orElse(true)) {
+        if (!InventoryKeys.HAPROXY.of(host, reader)) {
             return Optional.empty();
         }
-        return Optional.of(new BalancerSpec(
-                host.get("haproxy_exporter_port").flatMap(reader::port).orElse(BalancerSpec.DEFAULT_STATS_PORT)));
+        return Optional.of(new BalancerSpec(InventoryKeys.HAPROXY_PORT.of(host, reader)));
     }
 
     /** Absent when it is the usual, as in clusters that were declared before anybody could say anything else. */

@@ -5,6 +5,7 @@ import io.matriarch.inventory.yaml.YamlNode.Mapping;
 import io.matriarch.text.NearMiss;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -59,12 +60,7 @@ final class RecordFields {
                 reader.findings().key(Kind.NOT_ACTED_ON_YET, key, at, () -> key + " is known, not acted on yet");
             } else if (!actedOn.contains(field)) {
                 var known = Stream.concat(actedOn.stream(), later.stream()).toList();
-                reader.findings()
-                        .key(
-                                Kind.UNKNOWN,
-                                key,
-                                at,
-                                () -> "%s is unknown, kept%s".formatted(key, NearMiss.question(field, known)));
+                reader.findings().unknown(key, at, () -> NearMiss.of(field.toLowerCase(Locale.ROOT), known));
             }
         });
         return new RecordFields(reader, value, mapping);

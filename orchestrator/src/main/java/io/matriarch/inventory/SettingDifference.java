@@ -5,20 +5,12 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
-import io.matriarch.protocol.spec.DnsSpec;
-import io.matriarch.protocol.spec.HostLine;
-import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.spec.LogsSpec;
-import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.RoleSpec;
-import io.matriarch.protocol.spec.TuningSpec;
-import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -53,13 +45,21 @@ public record SettingDifference(String field, String present, String declared) {
     /** Everything in which the settings differ, apart from how often a password was changed. */
     static List<SettingDifference> between(ClusterSettings present, ClusterSettings declared) {
         var differences = new ArrayList<SettingDifference>();
-        for (var field : Field.ALL) {
-            var a = field.shown().apply(present);
-            var b = field.shown().apply(declared);
-            if (!a.equals(b)) {
-                differences.add(new SettingDifference(field.name(), a, b));
-            }
+        for (var key : InventoryKeys.all()) {
+            key.shown()
+                    .ifPresent(shown -> compare(
+                            key.name(),
+                            Optional.of(shown.apply(present)),
+                            Optional.of(shown.apply(declared)),
+                            text -> text,
+                            differences));
         }
+        compare(
+                "etcd",
+                Optional.of(present.etcdEndpoints()),
+                Optional.of(declared.etcdEndpoints()),
+                urls -> String.join(", ", urls),
+                differences);
         parameters(present, declared, differences);
         roles(present, declared, differences);
         databases(present, declared, differences);
@@ -201,117 +201,5 @@ public record SettingDifference(String field, String present, String declared) {
             into.add(new SettingDifference(
                     field, present.map(shown).orElse(""), declared.map(shown).orElse("")));
         }
-    }
-
-    private static String pooler(ClusterSettings settings, Function<PoolerSpec, String> shown) {
-        return settings.around().pooler().map(shown).orElse("");
-    }
-
-    private record Field(String name, Function<ClusterSettings, String> shown) {
-
-        private static Field exporter(String name, Function<MetricsSpec, Optional<Integer>> port) {
-            return new Field(
-                    name,
-                    settings -> settings.around()
-                            .metrics()
-                            .flatMap(port)
-                            .map(String::valueOf)
-                            .orElse(""));
-        }
-
-        private static Field tuned(String name, Function<TuningSpec, String> shown) {
-            return new Field(
-                    name, settings -> settings.inside().tuning().map(shown).orElse(""));
-        }
-
-        static final List<Field> ALL = List.of(
-                new Field("pg_rto", settings -> settings.rto().toSeconds() + " s"),
-                new Field("pg_rpo", settings -> settings.rpoBytes() + " bytes"),
-                new Field("pg_namespace", ClusterSettings::namespace),
-                new Field(
-                        "pg_upstream",
-                        settings -> settings.inside()
-                                .upstream()
-                                .map(Object::toString)
-                                .orElse("")),
-                new Field(
-                        "pg_delay",
-                        settings -> settings.inside()
-                                .upstream()
-                                .flatMap(UpstreamSpec::delay)
-                                .map(InstanceTags::words)
-                                .orElse("")),
-                new Field("pg_port", settings -> String.valueOf(settings.port())),
-                new Field(
-                        "pg_listen",
-                        settings ->
-                                settings.around().listen().map(Object::toString).orElse("")),
-                new Field(
-                        "pg_extensions",
-                        settings ->
-                                String.join(", ", settings.around().extensions().orElse(List.of()))),
-                new Field("patroni_port", settings -> String.valueOf(settings.restPort())),
-                new Field(
-                        "pg_version",
-                        settings -> settings.majorVersion().map(String::valueOf).orElse("the newest installed")),
-                new Field(
-                        ReplicationRole.KEY,
-                        settings -> settings.inside().replicationRole().value()),
-                new Field("pg_checksum", settings -> String.valueOf(settings.checksums())),
-                new Field("pg_safeguard", settings -> String.valueOf(settings.isGuarded())),
-                new Field("pg_encoding", ClusterSettings::encoding),
-                tuned("pg_conf", tuning -> TuningReader.template(tuning.kind())),
-                tuned("pg_shared_buffer_ratio", tuning -> String.valueOf(tuning.bufferShare())),
-                new Field("pg_locale", ClusterSettings::locale),
-                new Field(
-                        "haproxy_enabled",
-                        settings -> String.valueOf(settings.around().balancer().isPresent())),
-                new Field(
-                        "haproxy_exporter_port",
-                        settings -> settings.around()
-                                .balancer()
-                                .map(balancer -> String.valueOf(balancer.statsPort()))
-                                .orElse("")),
-                exporter("pg_exporter_port", MetricsSpec::postgresPort),
-                exporter("pgbouncer_exporter_port", MetricsSpec::poolerPort),
-                new Field(
-                        "pgbouncer_enabled",
-                        settings -> String.valueOf(settings.around().pooler().isPresent())),
-                new Field("pgbouncer_port", settings -> pooler(settings, pooler -> String.valueOf(pooler.port()))),
-                new Field(
-                        "pgbouncer_sslmode",
-                        settings -> pooler(
-                                settings,
-                                pooler -> pooler.encryption()
-                                        .map(encryption -> encryption.name().toLowerCase(Locale.ROOT))
-                                        .orElse("disable"))),
-                new Field(
-                        "pgbouncer_poolmode",
-                        settings ->
-                                pooler(settings, pooler -> pooler.mode().name().toLowerCase(Locale.ROOT))),
-                new Field(
-                        "loki_endpoint",
-                        settings ->
-                                settings.around().logs().map(LogsSpec::endpoint).orElse("")),
-                new Field(
-                        "promtail_port",
-                        settings -> String.valueOf(settings.around().logsPort())),
-                new Field("pg_dns_suffix", settings -> dns(settings).suffix()),
-                new Field(
-                        "pg_dns_target",
-                        settings -> dns(settings)
-                                .fixed()
-                                .map(Object::toString)
-                                .orElseGet(() -> dns(settings).target().name().toLowerCase(Locale.ROOT))),
-                new Field(
-                        "dns_records",
-                        settings -> settings.around().names().orElse(List.of()).stream()
-                                .map(HostLine::toString)
-                                .collect(Collectors.joining(", "))),
-                new Field("etcd", settings -> String.join(", ", settings.etcdEndpoints())));
-    }
-
-    private static DnsSpec dns(ClusterSettings settings) {
-        return settings.around().dns().orElse(DnsSpec.USUAL);
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.inventory;
 
-import io.matriarch.failover.Timings;
 import io.matriarch.inventory.DatabaseReader.Databases;
 import io.matriarch.inventory.yaml.YamlNode.Sequence;
 import io.matriarch.protocol.agent.BackupSecrets;
@@ -10,7 +9,6 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Interior;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.TuningSpec;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,11 +63,11 @@ final class SettingsReader {
     }
 
     private DeclaredSettings settings(HostVariables host) {
-        var defaults = ClusterSettings.defaults();
+
         var roles = roles(host);
         var databases = databases(host, roles);
-        int port = host.get("pg_port").flatMap(reader::port).orElse(defaults.port());
-        int restPort = host.get("patroni_port").flatMap(reader::port).orElse(defaults.restPort());
+        int port = InventoryKeys.PORT.of(host, reader);
+        int restPort = InventoryKeys.REST_PORT.of(host, reader);
         var backups = new BackupReader(reader).read(host);
         var periphery = new PeripheryReader(reader)
                 .read(host, port, roles.pooled(), databases.pooled())
@@ -86,22 +84,23 @@ final class SettingsReader {
         }
         return new DeclaredSettings(
                 new ClusterSettings(
-                        host.get("pg_rto").flatMap(this::rto).orElse(defaults.rto()),
-                        rpoBytes(host, tuning, defaults),
-                        host.get("pg_namespace").flatMap(this::namespace).orElse(defaults.namespace()),
+                        InventoryKeys.RTO.of(host, reader),
+                        rpoBytes(host, tuning),
+                        InventoryKeys.NAMESPACE.of(host, reader),
                         port,
                         restPort,
-                        host.get("pg_version").flatMap(this::version),
-                        host.get("pg_checksum").flatMap(reader::bool).orElse(defaults.checksums()),
-                        word(host, "pg_encoding", defaults.encoding()),
-                        word(host, "pg_locale", defaults.locale()),
+                        InventoryKeys.VERSION.of(host, reader),
+                        InventoryKeys.CHECKSUM.of(host, reader),
+                        InventoryKeys.ENCODING.of(host, reader),
+                        InventoryKeys.LOCALE.of(host, reader),
                         parameters(host),
                         roles.roles(),
                         databases.databases(),
                         List.of(),
                         Optional.of(periphery),
                         Optional.of(interior),
-                        host.get("pg_safeguard").flatMap(reader::bool)),
+                        InventoryKeys.SAFEGUARD.of(host, reader),
+                        Optional.of(ValueParsers.named(reader, host))),
                 roles.passwords(),
                 backups.map(DeclaredBackups::secrets).orElse(BackupSecrets.NONE),
                 databases.baselines());
@@ -163,60 +162,17 @@ final class SettingsReader {
                 .orElse(List.of());
     }
 
-    private Optional<Duration> rto(Value value) {
-        var shortest = Timings.SHORTEST_RTO.toSeconds();
-        var rule = "pg_rto is the bound on a failover's outage in whole seconds, from %d to 3600".formatted(shortest);
-        return rtoWord(value)
-                .or(() -> reader.integer(value, shortest, 3600, rule))
-                .map(Duration::ofSeconds);
-    }
-
-    /** Newer versions of the distribution have words; each stands for the ttl that the number meant before, in seconds. */
-    private static Optional<Long> rtoWord(Value value) {
-        return value.text().flatMap(word -> switch (word) {
-            case "fast" -> Optional.of(20L);
-            case "norm" -> Optional.of(30L);
-            case "safe" -> Optional.of(60L);
-            case "wide" -> Optional.of(120L);
-            default -> Optional.empty();
-        });
-    }
-
     /** {@code crit.yml} means: lose nothing. */
-    private long rpoBytes(HostVariables host, TuningSpec tuning, ClusterSettings defaults) {
-        var declared = host.get("pg_rpo")
-                .flatMap(value -> reader.integer(
-                        value, 0, Long.MAX_VALUE, "pg_rpo is a number of bytes, 0 (lose nothing) or more"));
+    private long rpoBytes(HostVariables host, TuningSpec tuning) {
+        long declared = InventoryKeys.RPO.of(host, reader);
         if (tuning.kind() != TuningSpec.Kind.CRIT) {
-            return declared.orElse(defaults.rpoBytes());
+            return declared;
         }
-        declared.filter(bytes -> bytes > 0)
-                .flatMap(bytes -> host.get("pg_rpo"))
+        host.get("pg_rpo")
+                .filter(_ -> declared > 0)
                 .ifPresent(value -> reader.findings()
                         .adjusted(value, "pg_conf crit.yml wants nothing lost, so pg_rpo is taken as 0"));
         return 0;
-    }
-
-    private Optional<String> namespace(Value value) {
-        var rule = "pg_namespace is a path in etcd, such as /pg";
-        return reader.text(value, rule)
-                .filter(text -> text.matches("(/[A-Za-z0-9._-]{1,64}){1,8}/?"))
-                .map(text -> text.endsWith("/") ? text : text + "/")
-                .or(() -> reader.refuse(value, rule));
-    }
-
-    private Optional<Integer> version(Value value) {
-        return reader.integer(value, 10, 99, "pg_version is PostgreSQL's major version, such as 15")
-                .map(Math::toIntExact);
-    }
-
-    private String word(HostVariables host, String key, String otherwise) {
-        var rule = key + " is a name of letters, digits and . _ @ -";
-        return host.get(key)
-                .flatMap(value -> reader.text(value, rule)
-                        .filter(text -> text.matches("[A-Za-z0-9._@-]{1,63}"))
-                        .or(() -> reader.refuse(value, rule)))
-                .orElse(otherwise);
     }
 
     /** {@code pg_parameters} and what has a variable of its own; where both name one parameter, pg_parameters is taken. */

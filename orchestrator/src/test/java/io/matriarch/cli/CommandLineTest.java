@@ -442,6 +442,25 @@ class CommandLineTest {
     }
 
     @Test
+    void warnsOfAMisspelledKeyAndStatesTheDurability() throws Exception {
+        var file = inventory();
+        Files.writeString(file, Files.readString(file).replace("pg_frobnicate: 7", "pg_rop: 0"));
+        assertThat(matriarch("apply", file.toString(), "--dry-run").out())
+                .contains(
+                        "durability of pg-new: async; a failover may lose acknowledged writes (pg_rpo 1.0 MB)",
+                        "warning: line 6: pg_rop is unknown and has no effect; did you mean pg_rpo?");
+
+        var strict = matriarch("apply", file.toString(), "--strict");
+        assertThat(strict.exitCode()).isEqualTo(1);
+        assertThat(strict.err()).contains("pg_rop", "did you mean pg_rpo?", "nothing was changed");
+        assertThat(api.clusters.commands()).isEmpty();
+
+        Files.writeString(file, Files.readString(file).replace("pg_rop", "pg_rpo"));
+        assertThat(matriarch("apply", file.toString(), "--dry-run", "--strict").out())
+                .contains("durability of pg-new: quorum");
+    }
+
+    @Test
     void listsEveryErrorOfAnInventory() throws Exception {
         var file = directory.resolve("bad.yml");
         Files.writeString(

@@ -275,8 +275,8 @@ class ApplyPlanTest {
                 .containsExactly(
                         "herd.yml: orders.pg_namespace: '/other/': fixed when a cluster is built; this one has /pg/",
                         "herd.yml: orders.pg_version: '16': fixed when a cluster is built; this one has 15",
-                        "herd.yml: orders.pg_replication_username: 'repl': fixed when a cluster is built; this one has replicator",
-                        "herd.yml: orders.pg_checksum: 'false': fixed when a cluster is built; this one has true");
+                        "herd.yml: orders.pg_checksum: 'false': fixed when a cluster is built; this one has true",
+                        "herd.yml: orders.pg_replication_username: 'repl': fixed when a cluster is built; this one has replicator");
     }
 
     @Test

@@ -321,7 +321,7 @@ class InventorySettingsTest {
                 "pg_rto: 3601",
                 "pg_rto: soon",
                 "pg_rpo: -1",
-                "pg_rpo: 1MB",
+                "pg_rpo: 1XB",
                 "pg_conf: [oltp.yml]",
                 "pg_shared_buffer_ratio: 25",
                 "pg_shared_buffer_ratio: 0.9",

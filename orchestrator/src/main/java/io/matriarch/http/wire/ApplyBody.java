@@ -1,7 +1,9 @@
 package io.matriarch.http.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,18 +66,55 @@ public record ApplyBody(
      *
      * @param kind not-acted-on-yet, of-another-module, unknown, adjusted
      * @param line from 1; 0 when unknown
+     * @param suggestion the known key that an unknown one resembles
      */
-    public record Notice(String kind, String path, int line, String sentence) {
+    public record Notice(
+            String kind,
+            String path,
+            int line,
+            String sentence,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> suggestion) {
+
+        /** Without a suggestion. */
+        public Notice(String kind, String path, int line, String sentence) {
+            this(kind, path, line, sentence, Optional.empty());
+        }
 
         public static Notice of(InventoryNotice notice) {
-            return new Notice(Words.kebab(notice.kind()), notice.path(), notice.line(), notice.sentence());
+            return new Notice(
+                    Words.kebab(notice.kind()), notice.path(), notice.line(), notice.sentence(), notice.suggestion());
         }
     }
 
     /** A cluster that the file declares, and what came of the command to it. */
-    public record Cluster(String name, List<String> instances, Optional<AnswerBody> answer) {
+    public record Cluster(
+            String name,
+            List<String> instances,
+            Optional<AnswerBody> answer,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Durability> durability) {
+
+        /** Without its durability. */
+        public Cluster(String name, List<String> instances, Optional<AnswerBody> answer) {
+            this(name, instances, answer, Optional.empty());
+        }
+
         public Cluster {
             instances = List.copyOf(instances);
+        }
+    }
+
+    /**
+     * What a failover of a cluster may cost, as declared.
+     *
+     * @param mode quorum or async
+     */
+    public record Durability(String mode, long rpoBytes, long rtoSeconds) {
+
+        public static Durability of(ClusterSettings settings) {
+            return new Durability(
+                    settings.rpoBytes() == 0 ? "quorum" : "async",
+                    settings.rpoBytes(),
+                    settings.rto().toSeconds());
         }
     }
 }

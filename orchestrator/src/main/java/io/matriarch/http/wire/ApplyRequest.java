@@ -12,16 +12,23 @@ import java.util.SortedMap;
  * @param text the YAML
  * @param dryRun only say what would be done; no when absent
  * @param files texts of the files that it names ({@code baseline}), by those names
+ * @param strict refuse an inventory with an unknown key; no when absent
  */
 public record ApplyRequest(
         @JsonProperty(required = true) String file,
         @JsonProperty(required = true) String text,
         Optional<Boolean> dryRun,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> files) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> files,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict) {
+
+    /** Not strict. */
+    public ApplyRequest(String file, String text, Optional<Boolean> dryRun, Optional<SortedMap<String, String>> files) {
+        this(file, text, dryRun, files, Optional.empty());
+    }
 
     /** The same question without the wish that anything be done. */
     public ApplyRequest asDryRun() {
-        return new ApplyRequest(file, text, Optional.of(true), files);
+        return new ApplyRequest(file, text, Optional.of(true), files, strict);
     }
 
     @Override

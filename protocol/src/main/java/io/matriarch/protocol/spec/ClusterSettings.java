@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param periphery what runs around PostgreSQL; absent in what was written before there was any of it
  * @param interior what holds inside the servers; absent in what was written before there was any of it
  * @param safeguard whether no command deletes its data ({@code pg_safeguard}); absent when nothing is declared about it
+ * @param named the declared values of {@link NamedSetting}s by key; absent when there are none
  */
 public record ClusterSettings(
         Duration rto,
@@ -50,7 +51,8 @@ public record ClusterSettings(
         List<String> etcdEndpoints,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Periphery> periphery,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Interior> interior,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> safeguard) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> safeguard,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> named) {
 
     public static final Duration DEFAULT_RTO = Duration.ofSeconds(30);
     public static final long DEFAULT_RPO_BYTES = 1_048_576;
@@ -62,6 +64,45 @@ public record ClusterSettings(
         roles = List.copyOf(roles);
         databases = List.copyOf(databases);
         etcdEndpoints = List.copyOf(etcdEndpoints);
+        named = named.filter(all -> !all.isEmpty()).map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
+    }
+
+    /** Without named settings. */
+    public ClusterSettings(
+            Duration rto,
+            long rpoBytes,
+            String namespace,
+            int port,
+            int restPort,
+            Optional<Integer> majorVersion,
+            boolean checksums,
+            String encoding,
+            String locale,
+            SortedMap<String, String> parameters,
+            List<RoleSpec> roles,
+            List<DatabaseSpec> databases,
+            List<String> etcdEndpoints,
+            Optional<Periphery> periphery,
+            Optional<Interior> interior,
+            Optional<Boolean> safeguard) {
+        this(
+                rto,
+                rpoBytes,
+                namespace,
+                port,
+                restPort,
+                majorVersion,
+                checksums,
+                encoding,
+                locale,
+                parameters,
+                roles,
+                databases,
+                etcdEndpoints,
+                periphery,
+                interior,
+                safeguard,
+                Optional.empty());
     }
 
     /** PostgreSQL alone. */
@@ -198,7 +239,8 @@ public record ClusterSettings(
                 etcdEndpoints,
                 periphery,
                 interior,
-                safeguard);
+                safeguard,
+                named);
     }
 
     /** These settings with other parameters of PostgreSQL. */
@@ -219,7 +261,8 @@ public record ClusterSettings(
                 etcdEndpoints,
                 periphery,
                 interior,
-                safeguard);
+                safeguard,
+                named);
     }
 
     /** These settings with other roles. */
@@ -240,7 +283,8 @@ public record ClusterSettings(
                 etcdEndpoints,
                 periphery,
                 interior,
-                safeguard);
+                safeguard,
+                named);
     }
 
     /** These settings with the leases of the cluster kept in another etcd. */
@@ -261,7 +305,8 @@ public record ClusterSettings(
                 others,
                 periphery,
                 interior,
-                safeguard);
+                safeguard,
+                named);
     }
 
     /** These settings with something else around PostgreSQL. */
@@ -282,7 +327,8 @@ public record ClusterSettings(
                 etcdEndpoints,
                 Optional.of(other),
                 interior,
-                safeguard);
+                safeguard,
+                named);
     }
 
     /** These settings with something else inside the servers. */
@@ -303,7 +349,8 @@ public record ClusterSettings(
                 etcdEndpoints,
                 periphery,
                 Optional.of(other),
-                safeguard);
+                safeguard,
+                named);
     }
 
     /** These settings with the data under guard or not. */
@@ -324,7 +371,40 @@ public record ClusterSettings(
                 etcdEndpoints,
                 periphery,
                 interior,
-                other);
+                other,
+                named);
+    }
+
+    /** These settings with other values of named settings. */
+    public ClusterSettings withNamed(SortedMap<String, String> others) {
+        return new ClusterSettings(
+                rto,
+                rpoBytes,
+                namespace,
+                port,
+                restPort,
+                majorVersion,
+                checksums,
+                encoding,
+                locale,
+                parameters,
+                roles,
+                databases,
+                etcdEndpoints,
+                periphery,
+                interior,
+                safeguard,
+                Optional.of(others));
+    }
+
+    /** The text that is declared for {@code setting}. */
+    public Optional<String> declared(NamedSetting<?> setting) {
+        return named.map(all -> all.get(setting.key()));
+    }
+
+    /** The declared value of {@code setting}, or its default; empty if it has neither. */
+    public <T> Optional<T> value(NamedSetting<T> setting) {
+        return setting.parser().apply(declared(setting).orElse(setting.byDefault()));
     }
 
     /** Whether no command may delete its data. */

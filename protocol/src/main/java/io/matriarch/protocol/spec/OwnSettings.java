@@ -14,11 +14,13 @@ import java.util.TreeMap;
  * @param parameters all of PostgreSQL's settings that differ from ours, by name, but for {@link #SHARED} ({@code pg_parameters})
  * @param access who may connect to its server ({@code pg_hba_rules})
  * @param accessToPooler who may connect to its pooler ({@code pgb_hba_rules})
+ * @param named all declared values of {@link NamedSetting}s, by key
  */
 public record OwnSettings(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> parameters,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AccessSpec> access,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AccessSpec> accessToPooler) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AccessSpec> accessToPooler,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> named) {
 
     /**
      * Parameters that no instance has to itself: a standby does not start with less than its primary has, and any may be either.
@@ -37,6 +39,15 @@ public record OwnSettings(
 
     public OwnSettings {
         parameters = parameters.map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
+        named = named.map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
+    }
+
+    /** With the named settings of its cluster. */
+    public OwnSettings(
+            Optional<SortedMap<String, String>> parameters,
+            Optional<AccessSpec> access,
+            Optional<AccessSpec> accessToPooler) {
+        this(parameters, access, accessToPooler, Optional.empty());
     }
 
     /** In what the settings that were declared for an instance differ from those of its cluster, of all that may. */
@@ -49,7 +60,9 @@ public record OwnSettings(
                 instance.around()
                         .pooler()
                         .map(_ -> accessToPooler(instance))
-                        .filter(mine -> !mine.equals(accessToPooler(cluster))));
+                        .filter(mine -> !mine.equals(accessToPooler(cluster))),
+                Optional.of(instance.named().orElseGet(TreeMap::new))
+                        .filter(_ -> !instance.named().equals(cluster.named())));
     }
 
     private static SortedMap<String, String> without(List<String> names, SortedMap<String, String> parameters) {
@@ -68,7 +81,7 @@ public record OwnSettings(
 
     /** The settings of {@code cluster} as they are on the instance that these belong to. */
     public ClusterSettings over(ClusterSettings cluster) {
-        var settings = cluster;
+        var settings = named.map(cluster::withNamed).orElse(cluster);
         if (parameters.isPresent()) {
             var mine = new TreeMap<>(cluster.parameters());
             mine.keySet().retainAll(SHARED);
@@ -85,7 +98,7 @@ public record OwnSettings(
 
     /** The same where one more rule says who may connect, if that is declared for the instance. */
     public OwnSettings and(AccessRule rule) {
-        return new OwnSettings(parameters, access.map(rules -> rules.and(rule)), accessToPooler);
+        return new OwnSettings(parameters, access.map(rules -> rules.and(rule)), accessToPooler, named);
     }
 
     /** The variables of an inventory that they come from. */
@@ -94,6 +107,7 @@ public record OwnSettings(
         parameters.ifPresent(_ -> names.add("pg_parameters"));
         access.ifPresent(_ -> names.add("pg_hba_rules"));
         accessToPooler.ifPresent(_ -> names.add("pgb_hba_rules"));
+        named.ifPresent(all -> names.addAll(all.keySet()));
         return names;
     }
 }

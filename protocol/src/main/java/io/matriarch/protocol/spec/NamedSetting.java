@@ -1,0 +1,79 @@
+package io.matriarch.protocol.spec;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * An inventory key that is stored as text under its own name ({@link ClusterSettings#value}). Its declaration here is all that a new key
+ * needs: parsing, the plan's diff, the journal, the agent's configuration and docs/inventory-keys.md follow from it. A host may have its own
+ * value.
+ *
+ * @param byDefault as it would be written in an inventory; empty for none
+ * @param meaning one sentence for the reference
+ * @param rule what a valid value is, for errors
+ * @param parser empty for an invalid text
+ */
+public record NamedSetting<T>(
+        String key, String byDefault, String meaning, String rule, Function<String, Optional<T>> parser) {
+
+    private static final List<NamedSetting<?>> DECLARED = new ArrayList<>();
+
+    public static final NamedSetting<String> SSH_HOST = declare(
+            "ansible_host",
+            "",
+            "Name or address for SSH, if not the host's address.",
+            "a host name or an IP address",
+            matching("[A-Za-z0-9_.:][A-Za-z0-9_.:-]{0,252}"));
+    public static final NamedSetting<Integer> SSH_PORT = declare(
+            "ansible_port", "", "SSH port, if not `matriarch.ssh.port`.", "a port from 1 to 65535", NamedSetting::port);
+    public static final NamedSetting<String> SSH_USER = declare(
+            "ansible_user",
+            "",
+            "Login that may sudo to `matriarch.ssh.user` without a password.",
+            "the name of an OS user",
+            matching("[A-Za-z_][A-Za-z0-9_.@-]{0,63}"));
+    public static final NamedSetting<Boolean> ETCD_COMPACTION = declare(
+            "pg_etcd_compaction",
+            "true",
+            "Whether the primary's agent may compact etcd's history. Turn it off for a shared etcd that compacts itself.",
+            "true or false",
+            NamedSetting::flag);
+    public static final NamedSetting<Long> ETCD_QUOTA = declare(
+            "pg_etcd_quota",
+            "2GB",
+            "etcd's `--quota-backend-bytes`, for the warning before it is reached.",
+            "a size such as 8GB",
+            text -> Units.bytes(text).filter(bytes -> bytes > 0));
+
+    /** Every one, in the order of the reference. */
+    public static List<NamedSetting<?>> all() {
+        return Collections.unmodifiableList(DECLARED);
+    }
+
+    private static <T> NamedSetting<T> declare(
+            String key, String byDefault, String meaning, String rule, Function<String, Optional<T>> parser) {
+        var setting = new NamedSetting<>(key, byDefault, meaning, key + " is " + rule, parser);
+        DECLARED.add(setting);
+        return setting;
+    }
+
+    private static Function<String, Optional<String>> matching(String pattern) {
+        return text -> Optional.of(text).filter(_ -> text.matches(pattern));
+    }
+
+    private static Optional<Integer> port(String text) {
+        return matching("[1-9]\\d{0,4}").apply(text).map(Integer::parseInt).filter(port -> port <= 65_535);
+    }
+
+    private static Optional<Boolean> flag(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "y", "on" -> Optional.of(true);
+            case "false", "no", "n", "off" -> Optional.of(false);
+            default -> Optional.empty();
+        };
+    }
+}
