@@ -78,7 +78,7 @@
     <servlet.version>6.0.0</servlet.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <sshj.version>0.40.0</sshj.version>
+    <sshj.version>0.41.2</sshj.version>
     <typesafe.config.version>1.4.5</typesafe.config.version>
 
     <skipTests>false</skipTests>

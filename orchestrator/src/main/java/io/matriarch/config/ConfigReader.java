@@ -173,7 +173,24 @@ final class ConfigReader {
                         text -> SettingReader.matching(text, "[a-z_][a-z0-9_-]{0,31}")),
                 settings.required("ssh.port", "a port from 1 to 65535", text -> SettingReader.integer(text, 1, 65_535)),
                 settings.optional("ssh.identity-file", "a private key that may be read", this::readableFile),
-                knownHosts());
+                knownHosts(),
+                settings.secret("ssh.identity-passphrase", "text", "(?s).{1,1024}"),
+                settings.optional("ssh.agent-socket", "the path of an ssh-agent's socket", this::path)
+                        .or(() -> Optional.ofNullable(environment.get("SSH_AUTH_SOCK"))
+                                .filter(text -> !text.isEmpty())
+                                .map(Path::of)),
+                settings.optional(
+                        "ssh.jump-host", "[user@]host[:port], such as admin@bastion.example.org", this::jumpHost));
+    }
+
+    private Ssh.JumpHost jumpHost(String text) {
+        var at = text.lastIndexOf('@');
+        var address = text.substring(at + 1);
+        return new Ssh.JumpHost(
+                at < 0
+                        ? Optional.empty()
+                        : Optional.of(SettingReader.matching(text.substring(0, at), "[A-Za-z_][\\w.@-]{0,63}")),
+                Listen.parse(address.matches(".*:[0-9]+") ? address : address + ":22"));
     }
 
     /** A default that is not there yet is no mistake of the file's; one that the file names is. */

@@ -55,7 +55,23 @@ public record MatriarchConfig(
      *
      * @param identityFile the usual ones in {@code ~/.ssh} when absent
      */
-    public record Ssh(String user, int port, Optional<Path> identityFile, Path knownHosts) {}
+    public record Ssh(
+            String user,
+            int port,
+            Optional<Path> identityFile,
+            Path knownHosts,
+            Optional<Secret> passphrase,
+            Optional<Path> agentSocket,
+            Optional<JumpHost> jumpHost) {
+
+        /** With an unencrypted key file and no jump host. */
+        public Ssh(String user, int port, Optional<Path> identityFile, Path knownHosts) {
+            this(user, port, identityFile, knownHosts, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        /** As the argument of {@code ssh -J}. */
+        public record JumpHost(Optional<String> user, Listen address) {}
+    }
 
     /** Where things are on the nodes. */
     public record Node(String baseDirectory, Optional<String> javaHome) {}

@@ -93,7 +93,7 @@ final class SettingReader {
     }
 
     private static String shown(String key, String value) {
-        if (key.endsWith("token") || key.endsWith("password")) {
+        if (key.endsWith("token") || key.endsWith("password") || key.endsWith("passphrase")) {
             return "***";
         }
         return value.replaceAll("(?i)(password=)[^&;\\s]*", "$1***").replaceAll("//[^/@]*@", "//***@");

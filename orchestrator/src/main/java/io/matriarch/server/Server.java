@@ -11,6 +11,7 @@ import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.ssh.AgentInstallation;
+import io.matriarch.ssh.SshAccess;
 import io.matriarch.ssh.SshSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -85,11 +86,7 @@ public final class Server {
                         config.journal().url(),
                         config.journal().user().orElse(""),
                         config.journal().password().orElse(new Secret(""))),
-                SshSettings.of(
-                        config.ssh().user(),
-                        config.ssh().port(),
-                        config.ssh().identityFile().orElseGet(Server::usualIdentity),
-                        config.ssh().knownHosts()),
+                ssh(config.ssh()),
                 new AgentInstallation(
                         config.node().baseDirectory(),
                         jar,
@@ -127,13 +124,25 @@ public final class Server {
         }
     }
 
-    private static Path usualIdentity() {
+    private static SshSettings ssh(MatriarchConfig.Ssh ssh) {
+        var identity = ssh.identityFile()
+                .orElseGet(() -> usualIdentity(ssh.agentSocket().isPresent()));
+        var jumpHost = ssh.jumpHost()
+                .map(jump -> new SshAccess.JumpHost(
+                        jump.user(), jump.address().host(), jump.address().port()));
+        return SshSettings.of(ssh.user(), ssh.port(), identity, ssh.knownHosts())
+                .with(new SshAccess(ssh.passphrase(), ssh.agentSocket(), jumpHost));
+    }
+
+    private static Path usualIdentity(boolean hasSshAgent) {
         var home = Path.of(System.getProperty("user.home"), ".ssh");
         return Stream.of("id_ed25519", "id_ecdsa", "id_rsa")
                 .map(home::resolve)
                 .filter(Files::isReadable)
                 .findFirst()
+                .or(() -> Optional.of(home.resolve("id_ed25519")).filter(_ -> hasSshAgent))
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "no private key in %s; name one as matriarch.ssh.identity-file".formatted(home)));
+                        "no private key in %s; name one as matriarch.ssh.identity-file, or run an ssh-agent"
+                                .formatted(home)));
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.ssh;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.ssh.SshSession.Opening;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,6 +138,26 @@ final class AgentHost {
     /** Kills the agent; PostgreSQL runs on. */
     void endAgent() throws SshFailure {
         run(RemoteScript.END_AGENT, List.of());
+    }
+
+    boolean hasSocket(String socket) throws SshFailure {
+        return session.feed("test -S \"$1\"", List.of(socket), new byte[0]).succeeded();
+    }
+
+    /** Opens the agent's socket through a {@code ControlRelay}. The jar has to be there. */
+    Opening openRelay(Survey survey, String socket) throws SshFailure {
+        var java = survey.javaHome().orElseThrow(() -> new SshFailure(Reach.AGENT_UNREACHABLE, noJava()));
+        return session.openRelay(List.of(
+                java + "/bin/java",
+                "-Xmx8m",
+                "-Xss256k",
+                "-Xint",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-cp",
+                home + "/agent/" + jar.name(),
+                "io.matriarch.agent.ControlRelay",
+                socket));
     }
 
     /** A heap for what an agent does, and start-up before throughput: it has seconds to be back after it was replaced. */

@@ -54,7 +54,7 @@ record Attachment(
 
         record Unanswered(String why) implements Failure {}
 
-        /** sshd did not open the channel. */
+        /** No channel to its socket was opened. */
         record Refused(String why) implements Failure {}
     }
 
@@ -66,7 +66,7 @@ record Attachment(
             return start(survey, profile);
         }
         var running = survey.agent().get();
-        return switch (greet(survey.socket(), running, stoppedAgent)) {
+        return switch (greet(survey, running, stoppedAgent)) {
             case Greeting.Welcomed(var channel, var welcome)
             when running.sameBuild() -> accept(channel, welcome, profile);
             case Greeting.Welcomed(var channel, var welcome) -> {
@@ -76,10 +76,7 @@ record Attachment(
             }
             case Greeting.Refused(var why)
             when running.listens() ->
-                throw new SshFailure(
-                        Reach.AGENT_UNREACHABLE,
-                        "the agent runs and is left alone, but %s; sshd needs AllowTcpForwarding and AllowStreamLocalForwarding"
-                                .formatted(why));
+                throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent runs and is left alone, but " + why);
             case Greeting.Failure failure -> {
                 var why = failure.why();
                 progress.accept("replacing the agent, process %d: %s".formatted(running.processId(), why));
@@ -92,17 +89,17 @@ record Attachment(
         };
     }
 
-    private Greeting greet(String socket, RunningAgent agent, Deadline stoppedAgent)
+    private Greeting greet(Survey survey, RunningAgent agent, Deadline stoppedAgent)
             throws SshFailure, InterruptedException {
         if (agent.stopped()) {
             var left = stoppedAgent.leftOrAtLeast(POLL);
-            var greeting = greet(socket, left, left);
+            var greeting = greet(survey, survey.socket(), left, left);
             return greeting instanceof Greeting.Unanswered
                     ? new Greeting.Unanswered("a signal has stopped it")
                     : greeting;
         }
         var patience = patienceWith(agent);
-        return greet(socket, agent.listens() ? POLL : patience, patience);
+        return greet(survey, survey.socket(), agent.listens() ? POLL : patience, patience);
     }
 
     /**
@@ -125,6 +122,7 @@ record Attachment(
         lock.lockInterruptibly();
         try {
             return greetStarted(
+                    survey,
                     host.replace(old, survey, configs.of(profile)),
                     profile,
                     welcome -> welcome.processId() != old.processId());
@@ -145,12 +143,12 @@ record Attachment(
     }
 
     private Attached start(Survey survey, NodeProfile profile) throws SshFailure, InterruptedException {
-        return greetStarted(host.start(survey, configs.of(profile)), profile, _ -> true);
+        return greetStarted(survey, host.start(survey, configs.of(profile)), profile, _ -> true);
     }
 
-    private Attached greetStarted(String socket, NodeProfile profile, Predicate<FromAgent.Welcome> isNew)
+    private Attached greetStarted(Survey survey, String socket, NodeProfile profile, Predicate<FromAgent.Welcome> isNew)
             throws SshFailure, InterruptedException {
-        return switch (greet(socket, installation.startPatience(), installation.startPatience())) {
+        return switch (greet(survey, socket, installation.startPatience(), installation.startPatience())) {
             case Greeting.Welcomed(var channel, var welcome)
             when isNew.test(welcome) -> accept(channel, welcome, profile);
             case Greeting.Welcomed(var channel, var _) -> {
@@ -194,12 +192,12 @@ record Attachment(
      * @param listening how long it may take until somebody listens
      * @param answering how long whoever listens may take to answer; the kernel lets us in at a frozen agent, too
      */
-    private Greeting greet(String socket, Duration listening, Duration answering)
+    private Greeting greet(Survey survey, String socket, Duration listening, Duration answering)
             throws SshFailure, InterruptedException {
         var began = ticker.nanos();
         while (true) {
             var left = listening.minusNanos(ticker.nanos() - began);
-            switch (session.openSocket(socket)) {
+            switch (open(survey, socket)) {
                 case Opening.Opened(var channel) -> {
                     return converse(new AgentChannel(channel, threads), answering);
                 }
@@ -211,6 +209,21 @@ record Attachment(
                 }
             }
         }
+    }
+
+    /** sshd gives the same answer when it may not forward and when no agent listens; the socket file tells them apart. */
+    private Opening open(Survey survey, String socket) throws SshFailure, InterruptedException {
+        var direct = session.openSocket(socket);
+        if (direct instanceof Opening.Opened || !host.hasSocket(socket)) {
+            return direct;
+        }
+        if (session.openSocket(socket) instanceof Opening.Opened appeared) {
+            return appeared;
+        }
+        if (survey.agent().filter(running -> !running.sameBuild()).isPresent()) {
+            ensureJar(survey);
+        }
+        return host.openRelay(survey, socket);
     }
 
     private Greeting converse(AgentChannel channel, Duration patience) throws SshFailure, InterruptedException {

@@ -6,7 +6,6 @@ import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.TcpProbe;
@@ -30,6 +29,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     private final AgentJar jar;
     private final AgentConfigs configs;
     private final Ticker ticker;
+    private final SshRoutes routes;
     private final ToAgent.Hello hello = new ToAgent.Hello(
             ToAgent.PROTOCOL_VERSION, "matriarch " + new RandomIds().next().value());
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
@@ -49,6 +49,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         this.jar = AgentJar.of(installation.jar());
         this.configs = new AgentConfigs(installation, secrets);
         this.ticker = ticker;
+        this.routes = new SshRoutes(settings, threads);
     }
 
     @Override
@@ -65,17 +66,28 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         return link;
     }
 
-    /** PostgreSQL's port comes first, because sshd logs a connection without a login and may penalize its source. */
+    /**
+     * Goes the way of the link, for no other need be open. PostgreSQL's port comes first, because sshd logs a connection without a login and
+     * may penalize its source.
+     */
     @Override
     public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
-        var ports = List.of(profile.settings().port(), settings.port(), settings.port());
-        start(() -> TcpProbe.of(profile.address(), ports, patience)
+        var session = routes.session(profile);
+        var port = profile.settings().port();
+        int sshPort = session.map(last -> last.route().port()).orElse(settings.port());
+        if (settings.access().jumpHost().isPresent()) {
+            start(() -> session.flatMap(last -> last.probeFromJumpHost(sshPort, patience))
+                    .ifPresent(listener));
+            return;
+        }
+        var address = session.flatMap(SshSession::peer).orElse(profile.address());
+        start(() -> TcpProbe.of(address, List.of(port, sshPort, sshPort), patience)
                 .ifPresent(result -> listener.accept(result != HostProbe.Result.NO_ANSWER)));
     }
 
     @Override
     public void fence(NodeProfile profile, Consumer<FenceOutcome> listener) {
-        var fence = new SshFence(settings, installation, threads);
+        var fence = new SshFence(settings, installation, routes);
         if (!start(() -> listener.accept(fence.strike(profile)))) {
             listener.accept(new FenceOutcome.Unreachable("the orchestrator is stopping"));
         }
@@ -87,8 +99,8 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         threads.shutdownNow();
     }
 
-    SshSession connect(NodeAddress address) throws SshFailure {
-        return SshSession.connect(settings, address, threads);
+    SshSession connect(NodeProfile profile) throws SshFailure {
+        return routes.connect(profile);
     }
 
     Attachment attachment(SshSession session, NodeProfile profile, Consumer<String> progress) {

@@ -4,12 +4,11 @@ import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.node.NodeProfile;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The fence of last resort: over a connection of its own, without the agent's help. */
-record SshFence(SshSettings settings, AgentInstallation installation, ExecutorService threads) {
+record SshFence(SshSettings settings, AgentInstallation installation, SshRoutes routes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SshFence.class);
 
@@ -20,7 +19,7 @@ record SshFence(SshSettings settings, AgentInstallation installation, ExecutorSe
         SshSession session;
         try {
             var patience = profile.patienceToFence(settings.connectPatience());
-            session = SshSession.connect(settings.connectingWithin(patience), profile.address(), threads);
+            session = routes.connect(profile, patience);
         } catch (SshFailure noWay) {
             return new FenceOutcome.Unreachable(noWay.why());
         }

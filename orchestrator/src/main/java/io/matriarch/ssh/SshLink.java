@@ -135,7 +135,7 @@ final class SshLink implements Link {
     }
 
     private void connectAndListen() throws SshFailure, InterruptedException {
-        var ssh = connector.connect(profile.address());
+        var ssh = connector.connect(profile);
         if (!adopt(ssh)) {
             ssh.close();
             return;

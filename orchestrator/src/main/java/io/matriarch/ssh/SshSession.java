@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -26,9 +25,8 @@ import net.schmizz.keepalive.KeepAliveRunner;
 import net.schmizz.sshj.DefaultConfig;
 import net.schmizz.sshj.SSHClient;
 import net.schmizz.sshj.common.LoggerFactory;
+import net.schmizz.sshj.connection.channel.Channel;
 import net.schmizz.sshj.connection.channel.OpenFailException;
-import net.schmizz.sshj.sftp.OpenMode;
-import net.schmizz.sshj.userauth.UserAuthException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
@@ -40,7 +38,6 @@ final class SshSession implements AutoCloseable {
     private static final int UNANSWERED_KEEPALIVES = 6;
 
     private static final int UPLOAD_CHUNK_BYTES = 32 * 1024;
-    private static final int UPLOAD_CHUNKS_UNDER_WAY = 64;
 
     /** Whatever sshj would log comes as an exception too, and is told once, in our words. */
     static final LoggerFactory SILENCE = new LoggerFactory() {
@@ -56,30 +53,36 @@ final class SshSession implements AutoCloseable {
     };
 
     private final SshSettings settings;
-    private final NodeAddress address;
+    private final SshRoute route;
     private final ExecutorService threads;
     private final SSHClient client;
 
-    private SshSession(SshSettings settings, NodeAddress address, ExecutorService threads) {
+    /** Holds the socket: the connection to the jump host, if there is one, else {@link #client}. */
+    private final SSHClient outer;
+
+    private SshSession(SshSettings settings, SshRoute route, ExecutorService threads) {
         this.settings = settings;
-        this.address = address;
+        this.route = route;
         this.threads = threads;
         this.client = new SSHClient(config());
+        this.outer = settings.access().jumpHost().isPresent() ? new SSHClient(config()) : client;
     }
 
     /** Connects, verifies the host's key and logs in. */
-    static SshSession connect(SshSettings settings, NodeAddress address, ExecutorService threads) throws SshFailure {
+    static SshSession connect(SshSettings settings, SshRoute route, ExecutorService threads) throws SshFailure {
         var trusted = TrustedHosts.readFrom(settings.knownHostsFile());
-        if (!Files.isReadable(settings.identityFile())) {
+        if (!Files.isReadable(settings.identityFile())
+                && settings.access().agentSocket().isEmpty()) {
             throw new SshFailure(Reach.REFUSED, "the identity file " + settings.identityFile() + " cannot be read");
         }
-        var session = new SshSession(settings, address, threads);
+        var session = new SshSession(settings, route, threads);
         var connected = false;
         try {
-            session.within(settings.connectPatience(), "connecting to " + session.host(), () -> {
+            session.within(settings.connectPatience(), "connecting to " + route.endpoint(), () -> {
                 session.establish(trusted);
                 return session;
             });
+            session.checkSudo();
             connected = true;
             return session;
         } catch (SshFailure failure) {
@@ -95,25 +98,92 @@ final class SshSession implements AutoCloseable {
     }
 
     private void establish(TrustedHosts trusted) throws IOException, SshFailure {
-        client.addHostKeyVerifier(trusted);
-        client.setConnectTimeout(Math.toIntExact(settings.connectPatience().toMillis()));
-        client.getTransport()
+        prepare(client, trusted);
+        if (settings.access().jumpHost().orElse(null) instanceof SshAccess.JumpHost(var user, var host, var port)) {
+            prepare(outer, trusted);
+            outer.connect(host, port);
+            noticeVanishedHost(outer.getSocket());
+            SshLogin.authenticate(
+                    outer, user.orElse(settings.user()), "the jump host %s port %d".formatted(host, port), settings);
+            client.connectVia(outer.newDirectConnection(route.host(), route.port()));
+        } else {
+            client.connect(route.host(), route.port());
+            noticeVanishedHost(client.getSocket());
+        }
+        SshLogin.authenticate(client, route.login(), route.endpoint(), settings);
+    }
+
+    private void prepare(SSHClient hop, TrustedHosts trusted) {
+        hop.addHostKeyVerifier(trusted);
+        hop.setConnectTimeout(Math.toIntExact(settings.connectPatience().toMillis()));
+        hop.getTransport()
                 .setTimeoutMs(Math.toIntExact(settings.connectPatience().toMillis()));
-        client.getConnection()
-                .setTimeoutMs(Math.toIntExact(settings.callPatience().toMillis()));
-        if (client.getConnection().getKeepAlive() instanceof KeepAliveRunner keepAlive) {
+        hop.getConnection().setTimeoutMs(Math.toIntExact(settings.callPatience().toMillis()));
+        if (hop.getConnection().getKeepAlive() instanceof KeepAliveRunner keepAlive) {
             keepAlive.setKeepAliveInterval(
                     Math.toIntExact(settings.keepAliveEvery().toSeconds()));
             keepAlive.setMaxAliveCount(UNANSWERED_KEEPALIVES);
         }
-        client.connect(address.value(), settings.port());
-        noticeVanishedHost(client.getSocket());
+    }
+
+    private void checkSudo() throws SshFailure {
+        if (isAdminLogin()) {
+            var answer = execute(command(List.of("true")), new byte[0], settings.callPatience());
+            if (!answer.succeeded()) {
+                throw new SshFailure(
+                        Reach.REFUSED,
+                        "%s on %s cannot sudo to %s without a password: %s"
+                                .formatted(route.login(), route.endpoint(), settings.user(), answer.complaint()));
+            }
+        }
+    }
+
+    private boolean isAdminLogin() {
+        return !route.login().equals(settings.user());
+    }
+
+    /** The command line that runs {@code words} as the user of PostgreSQL. A host where root logs in may have no sudo. */
+    private String command(List<String> words) {
+        var switching =
+                "cd / && if command -v sudo >/dev/null; then exec sudo -n -H -u \"$0\" -- \"$@\"; else exec runuser -u \"$0\" -- \"$@\"; fi";
+        var prefix = isAdminLogin() ? Stream.of("sh", "-c", switching, settings.user()) : Stream.<String>empty();
+        return Stream.concat(prefix, words.stream()).map(SshSession::quoted).collect(Collectors.joining(" "));
+    }
+
+    SshRoute route() {
+        return route;
+    }
+
+    /** The address of the node's sshd; empty behind a jump host. */
+    Optional<NodeAddress> peer() {
+        return Optional.ofNullable(client.getSocket())
+                .map(Socket::getInetAddress)
+                .map(address -> new NodeAddress(address.getHostAddress().replaceFirst("%.*", "")));
+    }
+
+    /** Whether the jump host gets a TCP handshake with the node answered; empty if the jump host itself does not answer. */
+    Optional<Boolean> probeFromJumpHost(int port, Duration patience) {
+        var handshake = threads.submit(() -> {
+            try {
+                outer.newDirectConnection(route.host(), port).close();
+                return true;
+            } catch (OpenFailException failed) {
+                // A reset, or a jump host that forwards to the SSH port only: no sign of a lost host.
+                return !String.valueOf(failed.getMessage()).matches("(?is).*(no route|unreachable|timed out).*");
+            }
+        });
         try {
-            client.authPublickey(settings.user(), settings.identityFile().toString());
-        } catch (UserAuthException refused) {
-            var why =
-                    "%s does not let %s in with the key %s".formatted(host(), settings.user(), settings.identityFile());
-            throw new SshFailure(Reach.REFUSED, why, refused);
+            var echo = outer.getConnection().sendGlobalRequest("keepalive@openssh.com", true, new byte[0]);
+            try {
+                return Optional.of(handshake.get(patience.toMillis(), TimeUnit.MILLISECONDS));
+            } catch (TimeoutException late) {
+                return Optional.of(false).filter(_ -> echo.isFulfilled());
+            }
+        } catch (IOException | ExecutionException broken) {
+            return Optional.empty();
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
         }
     }
 
@@ -128,22 +198,20 @@ final class SshSession implements AutoCloseable {
 
     /** Runs a script with {@code sh}; arguments may hold anything but secrets. */
     Answer run(RemoteScript script, Duration patience, List<String> arguments) throws SshFailure {
-        var command = Stream.concat(Stream.of("sh", "-s", "--"), arguments.stream())
-                .map(SshSession::quoted)
-                .collect(Collectors.joining(" "));
+        var command = command(
+                Stream.concat(Stream.of("sh", "-s", "--"), arguments.stream()).toList());
         return execute(command, script.text().getBytes(StandardCharsets.UTF_8), patience);
     }
 
     /** Runs a small script that reads {@code input}, which no other user can see. */
     Answer feed(String script, List<String> arguments, byte[] input) throws SshFailure {
-        var command = Stream.concat(Stream.of("sh", "-c", script, "sh"), arguments.stream())
-                .map(SshSession::quoted)
-                .collect(Collectors.joining(" "));
+        var command = command(Stream.concat(Stream.of("sh", "-c", script, "sh"), arguments.stream())
+                .toList());
         return execute(command, input, settings.callPatience());
     }
 
     private Answer execute(String command, byte[] input, Duration patience) throws SshFailure {
-        return within(patience, "a script on " + host(), () -> {
+        return within(patience, "a script on " + route.endpoint(), () -> {
             try (var session = client.startSession();
                     var running = session.exec(command)) {
                 try (var stdin = running.getOutputStream()) {
@@ -157,27 +225,35 @@ final class SshSession implements AutoCloseable {
         });
     }
 
-    /** Copies a file, which may take as long as it needs; {@code sent} hears how many bytes are under way. */
+    /** Copies a file, which may take as long as it needs; {@code sent} hears how many bytes are under way. Without SFTP, which cannot sudo. */
     void upload(Path local, String remote, LongConsumer sent) throws SshFailure {
-        try (var sftp = client.newSFTPClient();
-                var in = Files.newInputStream(local);
-                var file = sftp.open(remote, EnumSet.of(OpenMode.WRITE, OpenMode.CREAT, OpenMode.TRUNC));
-                var out = file.new RemoteFileOutputStream(0, UPLOAD_CHUNKS_UNDER_WAY)) {
-            var chunk = new byte[UPLOAD_CHUNK_BYTES];
-            var total = 0L;
-            for (var read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                out.write(chunk, 0, read);
-                total += read;
-                sent.accept(total);
+        var what = "uploading to " + remote + " on " + route.endpoint();
+        try (var session = client.startSession();
+                var running = session.exec(command(List.of("sh", "-c", "umask 077; cat >\"$0\"", remote)));
+                var in = Files.newInputStream(local)) {
+            try (var out = running.getOutputStream()) {
+                var chunk = new byte[UPLOAD_CHUNK_BYTES];
+                var total = 0L;
+                for (var read = in.read(chunk); read >= 0; read = in.read(chunk)) {
+                    out.write(chunk, 0, read);
+                    total += read;
+                    sent.accept(total);
+                }
+            }
+            running.join(settings.callPatience().toMillis(), TimeUnit.MILLISECONDS);
+            if (!Integer.valueOf(0).equals(running.getExitStatus())) {
+                throw new SshFailure(
+                        Reach.AGENT_UNREACHABLE,
+                        what + " failed: " + text(running.getErrorStream()).strip());
             }
         } catch (IOException failed) {
-            throw translated("uploading to " + remote + " on " + host(), failed);
+            throw translated(what, failed);
         }
     }
 
     /** How opening a unix socket went. */
     sealed interface Opening {
-        record Opened(UnixSocketChannel channel) implements Opening {}
+        record Opened(Channel channel) implements Opening {}
 
         /** Nobody listens there, or sshd may not go there. */
         record NotOpened(String why) implements Opening {}
@@ -192,14 +268,29 @@ final class SshSession implements AutoCloseable {
         } catch (OpenFailException refused) {
             return new Opening.NotOpened("sshd cannot open %s: %s".formatted(path, refused.getMessage()));
         } catch (IOException failed) {
-            throw translated("opening " + path + " on " + host(), failed);
+            throw translated("opening " + path + " on " + route.endpoint(), failed);
         }
+    }
+
+    /** A channel through {@code relay}, a command that prints an empty line once it is connected. */
+    Opening openRelay(List<String> relay) throws SshFailure {
+        return within(settings.callPatience(), "starting the relay on " + route.endpoint(), () -> {
+            var running = client.startSession().exec(command(relay));
+            if (running.getInputStream().read() == '\n') {
+                return new Opening.Opened(running);
+            }
+            try (running) {
+                return new Opening.NotOpened("the relay to its socket failed: "
+                        + text(running.getErrorStream()).lines().findFirst().orElse(""));
+            }
+        });
     }
 
     @Override
     public void close() {
         try {
             client.disconnect();
+            outer.disconnect();
         } catch (IOException alreadyGone) {
             abort();
         }
@@ -208,7 +299,7 @@ final class SshSession implements AutoCloseable {
     /** Ends the connection without another word to the other side, which may not listen any more. */
     private void abort() {
         try {
-            var socket = client.getSocket();
+            var socket = outer.getSocket();
             if (socket != null) {
                 socket.close();
             }
@@ -248,10 +339,6 @@ final class SshSession implements AutoCloseable {
 
     private Reach reach() {
         return client.isConnected() && client.isAuthenticated() ? Reach.AGENT_UNREACHABLE : Reach.HOST_UNREACHABLE;
-    }
-
-    private String host() {
-        return address + " port " + settings.port();
     }
 
     private static String text(InputStream in) throws IOException {

@@ -8,7 +8,7 @@ import java.time.Duration;
  * How to log in to nodes.
  *
  * @param user the operating system's user that runs PostgreSQL
- * @param identityFile an unencrypted private key
+ * @param identityFile a private key; need not exist if there is an ssh-agent
  * @param knownHostsFile the host keys that are trusted, in OpenSSH's format; nothing is ever added to it
  * @param connectPatience for TCP, key exchange and login together
  * @param callPatience for one remote script or request of ordinary length
@@ -23,13 +23,50 @@ public record SshSettings(
         Duration connectPatience,
         Duration callPatience,
         Duration helloPatience,
-        Duration keepAliveEvery) {
+        Duration keepAliveEvery,
+        SshAccess access) {
 
     public SshSettings {
         Require.that(!user.isBlank(), "the SSH user is empty");
         Require.that(port > 0 && port < 65_536, "%s is no port for SSH", port);
         Require.that(
                 keepAliveEvery.toSeconds() > 0, "keepalives every %s: at least a second is needed", keepAliveEvery);
+    }
+
+    /** With an unencrypted key file and no jump host. */
+    public SshSettings(
+            String user,
+            int port,
+            Path identityFile,
+            Path knownHostsFile,
+            Duration connectPatience,
+            Duration callPatience,
+            Duration helloPatience,
+            Duration keepAliveEvery) {
+        this(
+                user,
+                port,
+                identityFile,
+                knownHostsFile,
+                connectPatience,
+                callPatience,
+                helloPatience,
+                keepAliveEvery,
+                SshAccess.PLAIN);
+    }
+
+    /** The same with a passphrase, an ssh-agent or a jump host. */
+    public SshSettings with(SshAccess other) {
+        return new SshSettings(
+                user,
+                port,
+                identityFile,
+                knownHostsFile,
+                connectPatience,
+                callPatience,
+                helloPatience,
+                keepAliveEvery,
+                other);
     }
 
     /** With patience that suits a data centre. */
@@ -47,6 +84,14 @@ public record SshSettings(
 
     SshSettings connectingWithin(Duration patience) {
         return new SshSettings(
-                user, port, identityFile, knownHostsFile, patience, callPatience, helloPatience, keepAliveEvery);
+                user,
+                port,
+                identityFile,
+                knownHostsFile,
+                patience,
+                callPatience,
+                helloPatience,
+                keepAliveEvery,
+                access);
     }
 }

@@ -78,7 +78,10 @@ class MatriarchConfigTest {
                         "node.base-directory",
                         "node.java-home",
                         "postgres.bin-directory",
+                        "ssh.agent-socket",
                         "ssh.identity-file",
+                        "ssh.identity-passphrase",
+                        "ssh.jump-host",
                         "ssh.known-hosts",
                         "ssh.port",
                         "ssh.user");

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -57,11 +58,13 @@ public final class FakeAgent {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, FakeAgent.class.getName());
         var jar = directory.resolve("fake-" + build + ".jar");
-        var name = FakeAgent.class.getName().replace('.', '/') + ".class";
-        try (var out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-                var in = FakeAgent.class.getClassLoader().getResourceAsStream(name)) {
-            out.putNextEntry(new JarEntry(name));
-            java.util.Objects.requireNonNull(in).transferTo(out);
+        try (var out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+            for (var name : List.of("io/matriarch/ssh/FakeAgent.class", "io/matriarch/agent/ControlRelay.class")) {
+                out.putNextEntry(new JarEntry(name));
+                try (var in = FakeAgent.class.getClassLoader().getResourceAsStream(name)) {
+                    java.util.Objects.requireNonNull(in).transferTo(out);
+                }
+            }
             out.putNextEntry(new JarEntry("build"));
             out.write(build.getBytes(StandardCharsets.UTF_8));
         }

@@ -38,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a real sshd; the agent is {@link FakeAgent}, in a process of its own. */
 class SshConnectorIT {
@@ -202,18 +205,130 @@ class SshConnectorIT {
         assertThat(open(FIRST).attached().processId()).isEqualTo(process);
     }
 
-    @Test
-    void leavesAnAgentAloneWhoseChannelSshdRefuses() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"DisableForwarding yes", "AllowTcpForwarding no"})
+    void keepsARunningAgentAndStartsANewOneWithoutForwarding(String setting) throws IOException {
         var heard = open(FIRST);
         var process = heard.attached().processId();
         heard.link().close();
         sshd.kill();
-        Files.writeString(
-                sshd.identityFile().resolveSibling("sshd.conf"), "DisableForwarding yes\n", StandardOpenOption.APPEND);
+        Files.writeString(sshd.identityFile().resolveSibling("sshd.conf"), setting + "\n", StandardOpenOption.APPEND);
         sshd.launch();
 
-        assertThat(open(FIRST).lost().why()).contains("the agent runs and is left alone", "AllowTcpForwarding");
-        assertThat(isGone(process)).isFalse();
+        var again = open(FIRST);
+        assertThat(again.attached().processId()).isEqualTo(process);
+        again.link().send(new ToAgent.RequestReport());
+        again.await(LinkEvent.Received.class);
+        var second = open(SECOND);
+        second.attached();
+        again.link().close();
+        second.link().close();
+        Eventually.within(
+                LIMIT,
+                () -> ProcessHandle.allProcesses()
+                        .map(each -> each.info().commandLine().orElse(""))
+                        .noneMatch(line -> line.contains("ControlRelay")
+                                && line.contains(sshd.nodes().toString())));
+    }
+
+    @Test
+    void logsInWithAnEncryptedKey() throws Exception {
+        run(List.of(
+                "ssh-keygen",
+                "-qp",
+                "-P",
+                "",
+                "-N",
+                "open sesame",
+                "-a",
+                "1",
+                "-f",
+                sshd.identityFile().toString()));
+        assertThat(open(FIRST).lost().why()).contains("cannot be read or decrypted", "identity-passphrase is not set");
+        try (var wrong = connector(settings()
+                        .with(new SshAccess(Optional.of(new Secret("guess")), Optional.empty(), Optional.empty())));
+                var right = connector(settings()
+                        .with(new SshAccess(
+                                Optional.of(new Secret("open sesame")), Optional.empty(), Optional.empty())))) {
+            assertThat(open(wrong, FIRST).lost().why())
+                    .contains("cannot be read or decrypted")
+                    .doesNotContain("guess");
+            assertThat(open(right, FIRST).attached().instance()).isEqualTo(FIRST);
+        }
+    }
+
+    @Test
+    void logsInWithTheKeyOfAnSshAgent() throws Exception {
+        var socket = local.resolve("ssh-agent.sock");
+        var agent = new ProcessBuilder("ssh-agent", "-D", "-a", socket.toString()).start();
+        try (var through =
+                connector(settings().with(new SshAccess(Optional.empty(), Optional.of(socket), Optional.empty())))) {
+            Eventually.within(LIMIT, () -> Files.exists(socket));
+            run(List.of(
+                    "env",
+                    "SSH_AUTH_SOCK=" + socket,
+                    "ssh-add",
+                    sshd.identityFile().toString()));
+            Files.delete(sshd.identityFile());
+            assertThat(open(through, FIRST).attached().instance()).isEqualTo(FIRST);
+        } finally {
+            agent.destroy();
+        }
+    }
+
+    @Test
+    void goesThroughAJumpHost() throws Exception {
+        try (var bastion = TestSshd.start()) {
+            Files.writeString(
+                    bastion.identityFile().resolveSibling("authorized_keys"),
+                    Files.readString(sshd.identityFile().resolveSibling("identity.pub")));
+            var jump = new SshAccess.JumpHost(Optional.empty(), TestSshd.ADDRESS, bastion.port());
+            try (var through =
+                    connector(settings().with(new SshAccess(Optional.empty(), Optional.empty(), Optional.of(jump))))) {
+                assertThat(open(through, FIRST).lost().why()).contains("port " + bastion.port(), "not recorded");
+                Files.writeString(
+                        sshd.knownHostsFile(), Files.readString(bastion.knownHostsFile()), StandardOpenOption.APPEND);
+                var heard = open(through, FIRST);
+                heard.attached();
+                var answers = new CompletableFuture<Boolean>();
+                through.probe(profile(FIRST), LIMIT, answers::complete);
+                assertThat(answers).succeedsWithin(LIMIT).isEqualTo(true);
+                bastion.kill();
+                heard.lost();
+            }
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void logsInWhereAndAsWhomTheInventorySays() throws IOException {
+        var profile = profile(
+                FIRST,
+                new NodeAddress("127.0.0.2"),
+                Map.of(
+                        "ansible_host",
+                        TestSshd.ADDRESS,
+                        "ansible_port",
+                        Integer.toString(sshd.port()),
+                        "ansible_user",
+                        "root"));
+        sshd.kill();
+        Files.writeString(
+                sshd.identityFile().resolveSibling("sshd.conf"),
+                "AllowUsers root\nDisableForwarding yes\n",
+                StandardOpenOption.APPEND);
+        sshd.launch();
+        var process = open(connector, profile).attached().processId();
+        assertThat(ProcessHandle.of(process).flatMap(agent -> agent.info().user()))
+                .contains(sshd.user());
+        assertThat(Files.getOwner(agentFile(FIRST, "config.json")).getName()).isEqualTo(sshd.user());
+        assertThat(fence(profile)).isEqualTo(new FenceOutcome.Fenced());
+    }
+
+    @Test
+    void logsInAsConfiguredWhenTheInventorysLoginIsForAnsibleOnly() {
+        var profile = profile(FIRST, new NodeAddress(TestSshd.ADDRESS), Map.of("ansible_user", "no-such-admin"));
+        assertThat(open(connector, profile).attached().instance()).isEqualTo(FIRST);
     }
 
     @Test
@@ -434,6 +549,18 @@ class SshConnectorIT {
     }
 
     private SshConnector connector(String build, Optional<String> javaHome) throws IOException {
+        return connector(build, javaHome, settings());
+    }
+
+    private SshConnector connector(SshSettings settings) throws IOException {
+        return connector("other", Optional.of(System.getProperty("java.home")), settings);
+    }
+
+    private SshSettings settings() {
+        return SshSettings.of(sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile());
+    }
+
+    private SshConnector connector(String build, Optional<String> javaHome, SshSettings settings) throws IOException {
         var installation = new AgentInstallation(
                 sshd.nodes().toString(),
                 FakeAgent.packedAs(build, local),
@@ -441,7 +568,6 @@ class SshConnectorIT {
                 Optional.empty(),
                 new EtcdChoice(List.of("http://127.0.0.1:2379")),
                 Duration.ofSeconds(10));
-        var settings = SshSettings.of(sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile());
         return new SshConnector(settings, installation, secrets, Ticker.system());
     }
 
@@ -450,8 +576,12 @@ class SshConnectorIT {
     }
 
     private static Heard open(SshConnector connector, InstanceId instance) {
+        return open(connector, profile(instance));
+    }
+
+    private static Heard open(SshConnector connector, NodeProfile profile) {
         var events = Collections.synchronizedList(new ArrayList<LinkEvent>());
-        return new Heard(connector.open(profile(instance), events::add), events);
+        return new Heard(connector.open(profile, events::add), events);
     }
 
     private FenceOutcome fence(InstanceId instance) {
@@ -465,8 +595,13 @@ class SshConnectorIT {
     }
 
     private static NodeProfile profile(InstanceId instance) {
-        var address = new NodeAddress(TestSshd.ADDRESS);
-        var settings = ClusterSettings.defaults().withRoles(List.of(RoleSpec.login(new RoleName("test"), 1)));
+        return profile(instance, new NodeAddress(TestSshd.ADDRESS), Map.of());
+    }
+
+    private static NodeProfile profile(InstanceId instance, NodeAddress address, Map<String, String> named) {
+        var settings = ClusterSettings.defaults()
+                .withNamed(new TreeMap<>(named))
+                .withRoles(List.of(RoleSpec.login(new RoleName("test"), 1)));
         return new NodeProfile(
                 instance,
                 address,

@@ -1,0 +1,38 @@
+package io.matriarch.ssh;
+
+import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Where and as whom to log in to a node.
+ *
+ * @param login if it is not the user that runs PostgreSQL, commands are run through sudo
+ */
+record SshRoute(String host, int port, String login) {
+
+    /**
+     * In the order in which they are tried: as the inventory declares, then without {@code ansible_user}, then without any {@code ansible_*}
+     * key. An inventory may hold those keys for Ansible alone, which has other credentials.
+     */
+    static List<SshRoute> candidates(NodeProfile profile, SshSettings ssh) {
+        var settings = profile.settings();
+        var host =
+                settings.value(NamedSetting.SSH_HOST).orElse(profile.address().value());
+        int port = settings.value(NamedSetting.SSH_PORT).orElse(ssh.port());
+        return Stream.of(
+                        new SshRoute(
+                                host,
+                                port,
+                                settings.value(NamedSetting.SSH_USER).orElse(ssh.user())),
+                        new SshRoute(host, port, ssh.user()),
+                        new SshRoute(profile.address().value(), ssh.port(), ssh.user()))
+                .distinct()
+                .toList();
+    }
+
+    String endpoint() {
+        return host + " port " + port;
+    }
+}
