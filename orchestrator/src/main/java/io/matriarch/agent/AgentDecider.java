@@ -49,7 +49,9 @@ public final class AgentDecider {
         Reporting.save(turn);
         if (turn.isPledged()) {
             converge(turn);
-            Archiving.pursue(turn);
+            if (!turn.config.keepsHandsOff()) {
+                Archiving.pursue(turn);
+            }
             // An outcome that has come up just now does not wait for whatever comes next.
             Reporting.save(turn);
         }
@@ -108,6 +110,10 @@ public final class AgentDecider {
                 }
             }
             case DOWN -> {}
+        }
+        if (turn.config.keepsHandsOff()) {
+            HandsOff.pursue(turn);
+            return;
         }
         if (turn.duty.reconfigure()) {
             turn.duty = turn.duty.withReconfigure(false);

@@ -125,6 +125,7 @@ public final class AgentMain {
                 var claims = new EtcdAddressKey(
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
                 var address = new AddressKeeper(config.instance(), claims, ticker, troubles);
+                var etcd = new EtcdUpkeep(lease, claims::compacts, troubles, ticker, Pause.real());
                 var poolers = new PoolerExporter(home.directory(), waiting, troubles);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
                 var _ = LogKeeper.start(home.directory(), Pause.real())) {
@@ -138,7 +139,7 @@ public final class AgentMain {
                     lease,
                     admission,
                     guardian,
-                    new Around(sidecars, address, poolers, logs, extensions, troubles),
+                    new Around(sidecars, address, poolers, logs, extensions, etcd, troubles),
                     home.data().resolve("pg_wal"),
                     build(),
                     ticker,

@@ -114,6 +114,7 @@ final class AgentProcess {
                     around.sidecars()::settle,
                     state -> {
                         led = state.lastLed(led, ticker.nanos());
+                        server.handsOff(state.config().keepsHandsOff());
                         snapshot.set(seen(state, publisher));
                         admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
                         around.consider(state, ticker.nanos());

@@ -92,6 +92,7 @@ final class AgentStory {
             case LeaseAnswer.Acquired(Acquisition.Unknown(var why, var _)) -> unknown(why);
             case LeaseAnswer.Renewed(Renewal.Renewed renewed) -> "renewed";
             case LeaseAnswer.Renewed(Renewal.Lost(var why)) -> "lost: " + why;
+            case LeaseAnswer.Renewed(Renewal.Forgotten(var why)) -> why;
             case LeaseAnswer.Renewed(Renewal.Unknown(var why)) -> unknown(why);
             case LeaseAnswer.Recorded(Recording.Recorded recorded) -> "recorded";
             case LeaseAnswer.Recorded(Recording.NotRecorded other) -> "not recorded, something else is";

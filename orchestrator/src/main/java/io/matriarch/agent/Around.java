@@ -19,12 +19,14 @@ record Around(
         PoolerExporter poolers,
         LogShipper logs,
         ExtensionInstaller extensions,
+        EtcdUpkeep etcd,
         Troubles troubles) {
 
     /** From now on {@code ear} hears what is wrong around PostgreSQL, each time that it changes, and of software that has come. */
     void begin(Consumer<Input> ear) {
         troubles.begin(wrong -> ear.accept(new Input.Surrounded(wrong)));
         extensions.begin(() -> ear.accept(new Input.Supplied()));
+        etcd.start();
     }
 
     /** Called after each step of the agent. */
@@ -32,6 +34,7 @@ record Around(
         var config = state.config();
         poolers.consider(config);
         logs.consider(config);
+        etcd.consider(config.settings(), state.pledge().isToLead());
         sidecars.consider(new Situation(
                 config, state.leader(), state.isBetweenLeaders(), state.serverAwayAt(nowNanos), state.isToRest()));
         config.settings()

@@ -223,8 +223,12 @@ final class Following {
         } else if (turn.repair.stall().exceeds(SHOULD_ANSWER)) {
             restart(turn);
         } else {
-            askAgain(turn, UNTOLD);
+            askAgain(turn, quotedOr(turn, UNTOLD));
         }
+    }
+
+    private static String quotedOr(Turn turn, String otherwise) {
+        return turn.server.seen().failure().map("PostgreSQL: %s"::formatted).orElse(otherwise);
     }
 
     private static void restart(Turn turn) {
@@ -279,7 +283,7 @@ final class Following {
                     turn.obstacle = Optional.of("the leader is of another system, " + theirs);
                 }
                 case Fit.Unknown(var why) -> turn.obstacle = Optional.of("the leader does not answer: " + why);
-                case Fit.Untold _ -> turn.obstacle = Optional.of(UNTOLD);
+                case Fit.Untold _ -> turn.obstacle = Optional.of(quotedOr(turn, UNTOLD));
                 case Fit.Ahead ahead -> turn.obstacle = Optional.of(lacking(ahead));
                 case Fit.CanStream _, Fit.BlocksCommits _ -> turn.obstacle = Optional.of(whyNotYet(turn));
                 case Fit.InArchive() ->
@@ -324,7 +328,7 @@ final class Following {
                 .delay()
                 .map(late ->
                         "applies what it has, %s late, before it streams again".formatted(InstanceTags.words(late)))
-                .orElse("does not stream yet, and could");
+                .orElse(quotedOr(turn, "does not stream yet, and could"));
     }
 
     private static void fromDown(Turn turn, Upstream leader) {

@@ -30,6 +30,11 @@ final class LeaseKeeping {
     /** A1: a server that may write does not outlive its authority. Also ends what has to be ended for other reasons. */
     static void fence(Turn turn) {
         var server = turn.server;
+        if (server.doomed() && HandsOff.sparesProcesses(turn)) {
+            turn.server = turn.server.with(d -> d.crashed = false);
+            ServerNews.wentDown(turn);
+            return;
+        }
         if (server.doomed()) {
             turn.kill();
             return;
@@ -290,10 +295,8 @@ final class LeaseKeeping {
                 turn.acknowledging = turn.acknowledging.recorded(standbys);
                 turn.holding = turn.holding.renewed(authorityOf(turn, sent, ttl));
             }
-            case Renewal.Lost(var why) -> {
-                lose(turn);
-                turn.holding = turn.holding.refused("the leader key was lost: " + why, turn.now);
-            }
+            case Renewal.Lost(var why) -> lose(turn, why);
+            case Renewal.Forgotten(var why) -> forgotten(turn, why);
             case Renewal.Unknown(var why)
             when !turn.holding.confirmed() ->
                 turn.holding = turn.holding.refused(
@@ -301,6 +304,31 @@ final class LeaseKeeping {
             // What is left of authority stays, and the next keepalive comes in its turn.
             case Renewal.Unknown _ -> {}
         }
+    }
+
+    /** Under the authority that is left nobody else can have led, so a primary goes on while it writes its key anew. */
+    private static void forgotten(Turn turn, String why) {
+        if (turn.pledge.assignment().orElse(null) instanceof Lead lead
+                && turn.server.mayWrite()
+                && turn.hasAuthorityFor(lead.epoch())
+                && turn.holding
+                        .handle()
+                        .filter(lease -> lease.epoch().equals(lead.epoch()))
+                        .isPresent()
+                && !isBeingEnded(turn)) {
+            var first = claim(lead);
+            call(
+                    turn,
+                    new LeaseCall.Acquire(
+                            lead.epoch(), new Claim(first.standbys(), Optional.empty(), Optional.empty(), true)));
+        } else {
+            lose(turn, why);
+        }
+    }
+
+    private static void lose(Turn turn, String why) {
+        lose(turn);
+        turn.holding = turn.holding.refused("the leader key was lost: " + why, turn.now);
     }
 
     private static void recorded(Turn turn, Recording recording) {

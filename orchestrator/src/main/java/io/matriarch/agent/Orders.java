@@ -56,6 +56,9 @@ final class Orders {
                 || turn.server.seen().isWritable()) {
             turn.duty = turn.duty.withReconfigure(true);
         }
+        if (turn.config.keepsHandsOff() && !config.keepsHandsOff()) {
+            HandsOff.end(turn);
+        }
         if (!config.equals(turn.config)) {
             turn.config = config;
             turn.act(new Action.KeepConfig(config));

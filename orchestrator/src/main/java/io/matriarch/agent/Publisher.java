@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.patroni.SteadyKeys;
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
@@ -45,6 +46,7 @@ final class Publisher {
     private final Consumer<Boolean> hearing;
     private final AtomicReference<@Nullable Due> waiting = new AtomicReference<>();
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final SteadyKeys steady = new SteadyKeys();
     private volatile Optional<HistoryOf> historyOf = Optional.empty();
     private volatile JsonNode history = NONE;
     private volatile long seenEpochSeconds;
@@ -103,10 +105,11 @@ final class Publisher {
         var keys = due.leader().isPresent()
                 ? PatroniKeys.cluster(due.report(), due.config(), isToBeShown(due) ? history : NONE)
                 : new TreeMap<String, String>();
+        keys.computeIfPresent("status", steady::of);
         var taken = lease.publish(
                 new Publication(
                         due.config().instance(),
-                        PatroniKeys.member(due.report(), due.config()),
+                        steady.of("member", PatroniKeys.member(due.report(), due.config())),
                         due.config().lease().ttl(),
                         due.leader(),
                         keys),

@@ -199,6 +199,11 @@ final class Reporting {
 
     private static AgentReport build(Turn turn) {
         var postgres = postgres(turn);
+        var activity = turn.duty
+                .busy()
+                .or(turn.duty::side)
+                .flatMap(Reporting::activity)
+                .or(() -> ofRepository(turn));
         return new AgentReport(
                 turn.watch.sequence() + 1,
                 turn.config.instance(),
@@ -206,16 +211,12 @@ final class Reporting {
                 postgres,
                 turn.authorityFor(),
                 turn.authorityLeft(),
-                turn.duty
-                        .busy()
-                        .or(turn.duty::side)
-                        .flatMap(Reporting::activity)
-                        .or(() -> ofRepository(turn)),
+                activity,
                 outcomes(turn),
                 turn.obstacle,
                 hasKeptPledge(turn, postgres) ? Optional.of(turn.saved.accepted()) : Optional.empty(),
                 ailment(turn),
-                turn.troubles,
+                HandsOff.told(turn, activity.isPresent()),
                 Failsafe.told(turn),
                 turn.archive.seen(),
                 turn.probe.last(),

@@ -84,7 +84,10 @@ final class ServerNews {
                 if (hasProcess(report)) {
                     // Somebody else has started it. It may be a primary, so it is held to A1 until it is known not to
                     // be.
-                    turn.server = ServerView.unseen(turn.now).with(d -> d.trustFrom = turn.server.trustFrom());
+                    turn.server = ServerView.unseen(turn.now).with(d -> {
+                        d.trustFrom = turn.server.trustFrom();
+                        d.mayWrite = !HandsOff.allowsStartOf(turn, report);
+                    });
                 } else {
                     // A disk that was full when it ended may have room again.
                     turn.server = turn.server.with(
@@ -255,7 +258,7 @@ final class ServerNews {
         }
     }
 
-    private static void wentDown(Turn turn) {
+    static void wentDown(Turn turn) {
         var lived = turn.now - turn.server.sinceNanos();
         if (turn.server.crashed()) {
             var again = turn.server.isUp() && lived < STABLE.toNanos();
@@ -280,7 +283,7 @@ final class ServerNews {
     private static void adopted(Turn turn, boolean running) {
         turn.server = turn.server.with(d -> {
             d.presence = running ? Presence.UP : Presence.DOWN;
-            d.mayWrite = running;
+            d.mayWrite = running && (d.mayWrite || !turn.config.keepsHandsOff());
             d.sinceNanos = turn.now;
         });
     }

@@ -5,6 +5,7 @@ import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.protocol.id.ClusterName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,6 +85,10 @@ final class ApplyCommand extends ClientCommand {
             return built;
         });
         shell().say("");
+        rows.stream()
+                .flatMap(row -> row.advice().orElse(List.of()).stream())
+                .distinct()
+                .forEach(advice -> shell().say("warning: " + advice));
         InstanceTable.lines(rows).forEach(shell()::say);
     }
 

@@ -18,7 +18,6 @@ import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
@@ -70,7 +69,7 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
-        return switch (new ClusterDecider(state, seen, now, ids).decide(command)) {
+        return switch (Pausing.guarded(state, command, new ClusterDecider(state, seen, now, ids).decide(command))) {
             case Decision.Accepted(var operation, var events) ->
                 new Decision.Accepted(operation, FirstWrite.superseding(state, events, now));
             case Decision.Refused refused -> refused;
@@ -95,10 +94,7 @@ public final class ClusterDecider {
             case ClusterCommand.RemoveCluster c -> removeCluster(c);
             case ClusterCommand.Switchover c -> switchover(c);
             case ClusterCommand.Failover c -> failover(c);
-            case ClusterCommand.Pause c ->
-                state.paused()
-                        ? refused(new Refusal.NothingToDo("cluster %s is paused already".formatted(state.name())))
-                        : accepted(new ClusterPaused(now));
+            case ClusterCommand.Pause c -> Pausing.pause(state, c, now);
             case ClusterCommand.Resume c ->
                 state.paused()
                         ? accepted(new ClusterResumed(now))

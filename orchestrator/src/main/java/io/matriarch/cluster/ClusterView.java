@@ -47,6 +47,7 @@ public record ClusterView(
      * @param lagBytes how far a replica is behind the leader; 0 for the leader
      * @param epoch the epoch that the instance has accepted
      * @param note progress or what is wrong, for people
+     * @param advice lasting limits of its host, with their remedy
      */
     public record Row(
             InstanceId instance,
@@ -57,5 +58,25 @@ public record ClusterView(
             Optional<Timeline> timeline,
             Optional<Long> lagBytes,
             Epoch epoch,
-            Optional<String> note) {}
+            Optional<String> note,
+            List<String> advice) {
+
+        public Row {
+            advice = List.copyOf(advice);
+        }
+
+        /** Without advice. */
+        public Row(
+                InstanceId instance,
+                NodeAddress host,
+                int port,
+                String role,
+                String state,
+                Optional<Timeline> timeline,
+                Optional<Long> lagBytes,
+                Epoch epoch,
+                Optional<String> note) {
+            this(instance, host, port, role, state, timeline, lagBytes, epoch, note, List.of());
+        }
+    }
 }

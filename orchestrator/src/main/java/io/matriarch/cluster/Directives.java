@@ -35,7 +35,8 @@ final class Directives {
                 members,
                 Timings.of(state.settings()).lease(),
                 state.former(),
-                state.paused());
+                state.paused(),
+                state.handsOff().isPresent());
     }
 
     /**

@@ -75,7 +75,11 @@ final class InstanceRows {
                                         note(node).orElseGet(() -> calling(state, instance)))
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
-                        .filter(words -> !words.isEmpty()));
+                        .filter(words -> !words.isEmpty()),
+                node.report().map(AgentReport::troubles).orElse(List.of()).stream()
+                        .filter(trouble -> trouble.startsWith(AgentReport.ADVICE))
+                        .map(trouble -> trouble.substring(AgentReport.ADVICE.length()))
+                        .toList());
     }
 
     /** What sets it apart from others that are well. */
@@ -132,7 +136,13 @@ final class InstanceRows {
     private static Optional<String> note(NodeView node) {
         var activity = node.report().flatMap(AgentReport::activity).map(InstanceRows::describe);
         var ailment = node.report().flatMap(AgentReport::ailment).map(AgentReport.Ailment::words);
-        var obstacle = ailment.or(() -> node.report().flatMap(AgentReport::obstacle));
+        var error = node.postgres()
+                .filter(server -> server.state() == PostgresReport.ServerState.UNKNOWN
+                        || server.state() == PostgresReport.ServerState.STARTING)
+                .flatMap(PostgresReport::failure)
+                .map("PostgreSQL: %s"::formatted);
+        var obstacle =
+                ailment.or(() -> node.report().flatMap(AgentReport::obstacle)).or(() -> error);
         return switch (node.contact()) {
             case io.matriarch.failover.Contact.Attached _ -> {
                 var troubles = troubles(node);
@@ -152,6 +162,7 @@ final class InstanceRows {
     /** What is wrong around a server that is well itself, or with its parameters. */
     private static Optional<String> troubles(NodeView node) {
         var troubles = new ArrayList<>(node.report().map(AgentReport::troubles).orElse(List.of()));
+        troubles.removeIf(trouble -> trouble.startsWith(AgentReport.ADVICE));
         node.report()
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::trouble)

@@ -8,6 +8,7 @@ import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.BackupRequest;
 import io.matriarch.http.wire.FailoverRequest;
 import io.matriarch.http.wire.NoBody;
+import io.matriarch.http.wire.PauseRequest;
 import io.matriarch.http.wire.RestoreRequest;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.http.wire.SwitchoverRequest;
@@ -40,7 +41,7 @@ final class CommandResource {
         return List.of(
                 Route.post("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover)),
                 Route.post("/v1/clusters/{name}/failover", carryOut(CommandResource::failover)),
-                Route.post("/v1/clusters/{name}/pause", carryOut(call -> bare(call, new ClusterCommand.Pause()))),
+                Route.post("/v1/clusters/{name}/pause", carryOut(CommandResource::pause)),
                 Route.post("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume()))),
                 Route.post("/v1/clusters/{name}/backups", carryOut(CommandResource::backup)),
                 Route.post("/v1/clusters/{name}/restore", carryOut(CommandResource::restore)),
@@ -84,6 +85,11 @@ final class CommandResource {
     private static ClusterCommand bare(Call call, ClusterCommand command) {
         Bodies.read(call.allowing(), NoBody.class);
         return command;
+    }
+
+    private static ClusterCommand pause(Call call) {
+        return new ClusterCommand.Pause(
+                Bodies.read(call.allowing(), PauseRequest.class).handsOff().filter(on -> on));
     }
 
     private static ClusterCommand switchover(Call call) {

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class PeripheryReader {
 
     private static final Pattern ENDPOINT =
-            Pattern.compile("https?://(?:[\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/|/loki/api/v1/push)?");
+            Pattern.compile("https?://(?:[\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/[\\w.~-]+){0,16}/?");
     private static final int LAST_PORT = 65_535;
 
     private final TypedReader reader;
@@ -106,7 +106,7 @@ final class PeripheryReader {
                 .flatMap(at -> reader.text(at, rule)
                         .filter(PeripheryReader::isEndpoint)
                         .or(() -> reader.refuse(at, rule)))
-                .map(url -> new LogsSpec(url.replaceFirst("(?<=[^/:])/.*$", ""), port));
+                .map(url -> new LogsSpec(url.replaceFirst("(/loki/api/v1/push)?/?$", ""), port));
     }
 
     /** Without a name and a password too: everybody may read settings. */

@@ -16,9 +16,6 @@ import java.util.Optional;
  */
 public final class EtcdAddressKey implements AddressKey {
 
-    /** How much of etcd's history is left at least: as much as is advised for etcd itself. */
-    private static final Duration HISTORY = Duration.ofHours(1);
-
     private final Ticker ticker;
     private final EtcdChannels channels;
     private final String key;
@@ -28,10 +25,8 @@ public final class EtcdAddressKey implements AddressKey {
     private volatile long heardNanos;
     private Optional<KeyStream> stream = Optional.empty();
     private Optional<Long> lease = Optional.empty();
-    /** The store's revision some time ago. */
-    private long past;
-
-    private long pastNanos;
+    private final HourlyCompaction compaction = new HourlyCompaction();
+    private volatile boolean compacts = true;
 
     /**
      * Connects to nothing yet.
@@ -144,21 +139,17 @@ public final class EtcdAddressKey implements AddressKey {
         };
     }
 
-    /**
-     * Some 300,000 writes a day would stay in etcd for ever, which compacts nothing by itself: whoever writes so much sees to it that the disk does
-     * not fill up.
-     */
+    /** Some 300,000 writes a day would stay in etcd for ever, which compacts nothing by itself. */
     private void forget(long revision, Budget budget) {
-        var now = ticker.nanos();
-        if (past > 0 && now - pastNanos < HISTORY.toNanos()) {
-            return;
-        }
-        if (past > 0) {
-            var old = past;
-            channels.ask(budget, (channel, limit) -> EtcdCalls.compact(channel, old, limit));
-        }
-        past = revision;
-        pastNanos = now;
+        compaction
+                .due(revision, ticker.nanos())
+                .filter(_ -> compacts)
+                .ifPresent(old -> channels.ask(budget, (channel, limit) -> EtcdCalls.compact(channel, old, limit)));
+    }
+
+    /** Whether it compacts etcd's history while it writes; it does until told otherwise. */
+    public void compacts(boolean on) {
+        compacts = on;
     }
 
     @Override

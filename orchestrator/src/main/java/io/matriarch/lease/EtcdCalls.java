@@ -7,12 +7,15 @@ import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -51,6 +54,24 @@ final class EtcdCalls {
             }
         }
         return true;
+    }
+
+    /** Empty where the user may not ask. */
+    static Optional<EtcdSpace> space(Channel channel, Duration limit) {
+        try {
+            var status = MaintenanceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS)
+                    .status(StatusRequest.getDefaultInstance());
+            return Optional.of(new EtcdSpace(
+                    status.getDbSizeInUse() > 0 ? status.getDbSizeInUse() : status.getDbSize(),
+                    status.getHeader().getRevision(),
+                    status.getErrorsList().stream().anyMatch(error -> error.contains("NOSPACE"))));
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Ends a lease, and with it every key that is bound to it. */

@@ -103,6 +103,19 @@ public final class EtcdLeaderLease implements LeaderLease {
     }
 
     @Override
+    public Optional<EtcdSpace> space(Duration patience) {
+        return channels.ask(Budget.of(ticker, patience), EtcdCalls::space)
+                        instanceof EtcdReply.Answer<Optional<EtcdSpace>>(var space)
+                ? space
+                : Optional.empty();
+    }
+
+    @Override
+    public void compact(long revision, Duration patience) {
+        channels.ask(Budget.of(ticker, patience), (channel, limit) -> EtcdCalls.compact(channel, revision, limit));
+    }
+
+    @Override
     public void close() {
         channels.close();
     }

@@ -120,7 +120,11 @@ final class EtcdMember {
         }
         if (!failing) {
             failing = true;
-            LOG.warn("etcd at {} does not answer: {}", endpoint, why);
+            LOG.warn(
+                    "etcd at {} {}: {}",
+                    endpoint,
+                    why.equals(EtcdSpace.NOSPACE) ? "takes no writes" : "does not answer",
+                    why);
         }
     }
 
@@ -136,6 +140,10 @@ final class EtcdMember {
         var description = cause != null && cause.getMessage() != null ? cause.getMessage() : status.getDescription();
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> "no answer in time";
+            case RESOURCE_EXHAUSTED ->
+                String.valueOf(description).contains("database space exceeded")
+                        ? EtcdSpace.NOSPACE
+                        : "RESOURCE_EXHAUSTED (" + description + ")";
             case UNAVAILABLE -> "unavailable" + (description == null ? "" : " (" + description + ")");
             default -> status.getCode() + (description == null ? "" : " (" + description + ")");
         };

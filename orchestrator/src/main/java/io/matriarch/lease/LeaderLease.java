@@ -65,6 +65,14 @@ public interface LeaderLease extends AutoCloseable {
      */
     Optional<SortedMap<String, String>> shown(List<String> names, Duration patience);
 
+    /** How full etcd is; empty when it does not say. */
+    default Optional<EtcdSpace> space(Duration patience) {
+        return Optional.empty();
+    }
+
+    /** Lets etcd forget all history before that revision. Best effort. */
+    default void compact(long revision, Duration patience) {}
+
     @Override
     void close();
 
@@ -77,8 +85,14 @@ public interface LeaderLease extends AutoCloseable {
      * @param standbys whose acknowledgements count from the first write on; absent in durability mode async
      * @param revokedAt the revision of the record of the old leader's standbys that the pledges were counted against
      * @param held the epoch of which enough of {@code standbys} have every acknowledged write already, if that is known
+     * @param again the claimant has held the key in this epoch, so a key of an earlier epoch is one that a backup of etcd has brought back
      */
-    record Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held) {
+    record Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held, boolean again) {
+
+        /** For an epoch that etcd has not forgotten. */
+        public Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held) {
+            this(standbys, revokedAt, held, false);
+        }
         /** Nobody's acknowledgement counts, and the key has to be free. */
         public static final Claim PLAIN = new Claim(Optional.empty(), Optional.empty(), Optional.empty());
     }
@@ -123,6 +137,9 @@ public interface LeaderLease extends AutoCloseable {
 
         /** The lease has run out, or the key is another's. */
         record Lost(String why) implements Renewal {}
+
+        /** The lease or the key is gone, and so is the record of its epoch: etcd was wiped, or restored from a backup. */
+        record Forgotten(String why) implements Renewal {}
 
         /** etcd did not answer: the lease may have been refreshed or not. */
         record Unknown(String why) implements Renewal {}

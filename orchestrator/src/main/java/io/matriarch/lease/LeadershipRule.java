@@ -46,6 +46,17 @@ final class LeadershipRule {
         return holderAmong(seen, self);
     }
 
+    /** As above; a claimant that has held the key in {@code epoch} also takes it from any earlier epoch. */
+    static Verdict mayTake(LeaderSnapshot seen, String self, Epoch epoch, LeaderLease.Claim claim) {
+        return claim.again() && isBefore(seen, epoch)
+                ? new Verdict.MayTake()
+                : mayTake(seen, self, epoch, claim.revokedAt());
+    }
+
+    private static boolean isBefore(LeaderSnapshot seen, Epoch epoch) {
+        return seen.recorded().filter(last -> last.epoch().isBefore(epoch)).isPresent();
+    }
+
     private static boolean isTaken(EpochRecord recorded, String self, Epoch epoch) {
         return recorded.epoch().equals(epoch) && recorded.takenBy().equals(self);
     }
@@ -86,6 +97,10 @@ final class LeadershipRule {
      */
     static LeaderLease.Renewal renewal(
             LeaderSnapshot seen, String self, LeaderLease.LeaseHandle lease, long remaining) {
+        var isGone = remaining <= 0 || !seen.isLedBy(self, lease.leaseId());
+        if (isGone && isBefore(seen, lease.epoch())) {
+            return new LeaderLease.Renewal.Forgotten("etcd has lost the record of epoch " + lease.epoch());
+        }
         if (remaining <= 0) {
             return new LeaderLease.Renewal.Lost("the lease has run out");
         }

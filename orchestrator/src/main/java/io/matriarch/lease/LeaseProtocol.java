@@ -53,7 +53,7 @@ public final class LeaseProtocol {
         return new Transact<>(transactions.read(), reply -> switch (reply) {
             case Answer<EtcdTransaction.Answer>(var read) -> {
                 var seen = LeaderTransactions.snapshot(read);
-                yield switch (LeadershipRule.mayTake(seen, self, epoch, claim.revokedAt())) {
+                yield switch (LeadershipRule.mayTake(seen, self, epoch, claim)) {
                     case LeadershipRule.Verdict.MayNot(var answer) -> end(answer);
                     case LeadershipRule.Verdict.MayTake() -> grantAndTake(seen, epoch, claim, ttl);
                 };
@@ -118,7 +118,7 @@ public final class LeaseProtocol {
             // One member had done it and could not say so; another was asked again.
             return end(new Acquisition.Taken(lease, seen.storedStandbys()));
         }
-        if (LeadershipRule.mayTake(seen, self, lease.epoch(), claim.revokedAt())
+        if (LeadershipRule.mayTake(seen, self, lease.epoch(), claim)
                 instanceof LeadershipRule.Verdict.MayNot(var answer)) {
             spares.add(lease.leaseId());
             return end(answer);

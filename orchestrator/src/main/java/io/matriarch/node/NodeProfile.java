@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param members all instances of the cluster, this one included
  * @param former the system of the cluster that had this name before, whose data were deleted
  * @param paused whether no failover is decided for now
+ * @param handsOff whether its agent is to start and reconfigure nothing
  */
 public record NodeProfile(
         InstanceId instance,
@@ -24,7 +25,20 @@ public record NodeProfile(
         List<Member> members,
         LeaseTimings lease,
         Optional<SystemIdentifier> former,
-        boolean paused) {
+        boolean paused,
+        boolean handsOff) {
+
+    /** Outside a pause with hands off. */
+    public NodeProfile(
+            InstanceId instance,
+            NodeAddress address,
+            ClusterSettings settings,
+            List<Member> members,
+            LeaseTimings lease,
+            Optional<SystemIdentifier> former,
+            boolean paused) {
+        this(instance, address, settings, members, lease, former, paused, false);
+    }
 
     public NodeProfile {
         members = List.copyOf(members);

@@ -149,7 +149,10 @@ public final class EventSentences {
                                                         .map(InstanceId::value)
                                                         .collect(Collectors.joining(", ")));
             case RolloutAbandoned e -> "the declared parameters are brought to nobody else: %s".formatted(e.reason());
-            case ClusterPaused e -> "failovers are paused";
+            case ClusterPaused e ->
+                e.handsOff().isPresent()
+                        ? "failovers are paused, and agents start and reconfigure nothing"
+                        : "failovers are paused";
             case ClusterResumed e -> "failovers are decided again";
             case CommandRefused e -> "%s refused (%s): %s".formatted(e.command(), e.code(), e.reason());
             case ClusterRemovalStarted e -> "the cluster is being removed; its data %s".formatted(fate(e.deleteData()));

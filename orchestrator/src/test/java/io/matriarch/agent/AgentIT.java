@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents, PostgreSQLs and etcd; the test is the orchestrator. */
 class AgentIT {
@@ -160,6 +161,77 @@ class AgentIT {
         assertThat(agent.accepts("SELECT 1")).isTrue();
         assertThat(agent.postmaster()).isEqualTo(postmaster);
         assertThat(agent.rest("/primary")).isEqualTo(200);
+    }
+
+    @Test
+    void goesOnWhenEtcdIsWipedOrRestored(@TempDir Path backups) throws Exception {
+        var snapshot = backups.resolve("etcd.db");
+        etcd.ctl("put", "/pg/pg-agents/epoch", "1 pg-agents-2");
+        var stale = etcd.ctl("lease", "grant", "600").split(" ", -1)[1];
+        etcd.ctl("put", "/pg/pg-agents/leader", "pg-agents-2", "--lease=" + stale);
+        etcd.ctl("snapshot", "save", snapshot.toString());
+        etcd.ctl("lease", "revoke", stale);
+        var agent = agents.get(1).start();
+        agent.channel().say(new ToAgent.Assign(AgentWorld.bootstrap(2)));
+        agent.channel().awaitReport(LIMIT, AgentIT::leads);
+        var postmaster = agent.postmaster();
+
+        for (var data : List.of(Optional.<Path>empty(), Optional.of(snapshot))) {
+            etcd.replaceData(data);
+            Eventually.asserting(
+                    LIMIT,
+                    () -> assertThat(etcd.ctl("get", "/pg/pg-agents/epoch", "--print-value-only"))
+                            .isEqualTo("2 pg-agents-1"));
+            assertThat(etcd.ctl("get", "/pg/pg-agents/leader", "--print-value-only"))
+                    .isEqualTo("pg-agents-1");
+            assertThat(agent.accepts("CREATE TEMPORARY TABLE t (i int)")).isTrue();
+            assertThat(agent.postmaster()).as("not restarted").isEqualTo(postmaster);
+        }
+    }
+
+    @Test
+    void startsAndCorrectsNothingWithHandsOff() throws Exception {
+        var one = leader();
+        var two = agents.get(2).start();
+        two.channel().say(new ToAgent.Assign(follow(1, one, true, system(one))));
+        two.channel().awaitReport(LIMIT, AgentIT::streams);
+        for (var agent : List.of(one, two)) {
+            agent.channel().say(new ToAgent.Configure(agent.config.withHandsOff()));
+            agent.channel().awaitReport(LIMIT, report -> report.troubles().contains(AgentReport.HANDS_OFF));
+        }
+        assertThat(one.accepts("ALTER SYSTEM SET restart_after_crash = on")).isTrue();
+        for (var agent : List.of(two, one)) {
+            agent.pgCtl("restart");
+            var byHand = agent.postmaster();
+            var seen = agent.channel().awaitReport(LIMIT, _ -> true).report().sequence();
+            agent.channel()
+                    .awaitReport(
+                            LIMIT,
+                            report -> report.sequence() > seen + 6
+                                    && report.postgres().state() == PostgresReport.ServerState.RUNNING);
+            assertThat(agent.postmaster()).isEqualTo(byHand);
+            agent.pgCtl("stop");
+        }
+        // Longer than a crashed primary waits before it restarts, and across a restart of its agent.
+        two.killAgent();
+        two.start(two.config.withHandsOff());
+        for (var agent : List.of(one, two)) {
+            var seen = agent.channel()
+                    .awaitReport(LIMIT, report -> report.postgres().isStopped())
+                    .report()
+                    .sequence();
+            agent.channel().awaitReport(LIMIT, report -> report.sequence() > seen + 6);
+            assertThat(agent.home().resolve("data/postmaster.pid")).doesNotExist();
+        }
+        assertThat(one.home().resolve("data/postgresql.auto.conf")).content().contains("restart_after_crash");
+        assertThat(etcd.ctl("get", "/pg/pg-agents/leader", "--print-value-only"))
+                .isEqualTo("pg-agents-1");
+
+        for (var agent : List.of(one, two)) {
+            agent.channel().say(new ToAgent.Configure(agent.config));
+        }
+        one.channel().awaitReport(LIMIT, AgentIT::leads);
+        two.channel().awaitReport(LIMIT, AgentIT::streams);
     }
 
     @Test

@@ -93,6 +93,7 @@ class AgentProcessTest {
                         ticker);
                 var address = new AddressKeeper(AgentWorld.SELF, claims, ticker, troubles);
                 var poolers = new PoolerExporter(base, new Waiting(ticker, Pause.real()), troubles);
+                var space = new EtcdUpkeep(lease, claims::compacts, troubles, ticker, Pause.real());
                 var logs = LogShipper.start(base, InstantSource.system(), Pause.real(), troubles);
                 var extensions = ExtensionInstaller.start(base, _ -> {})) {
             var process = new AgentProcess(
@@ -103,7 +104,7 @@ class AgentProcessTest {
                     lease,
                     new EtcdAdmission(EtcdAccess.OPEN),
                     guardian,
-                    new Around(sidecars, address, poolers, logs, extensions, troubles),
+                    new Around(sidecars, address, poolers, logs, extensions, space, troubles),
                     base,
                     "build",
                     ticker,

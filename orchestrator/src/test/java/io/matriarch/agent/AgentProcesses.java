@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
@@ -72,7 +73,7 @@ final class AgentProcesses implements AutoCloseable {
                             member.instance(),
                             member.address(),
                             base.toString(),
-                            Optional.empty(),
+                            Optional.ofNullable(System.getProperty("postgres.bin")),
                             etcd,
                             timings,
                             settings,
@@ -114,7 +115,7 @@ final class AgentProcesses implements AutoCloseable {
                         instance,
                         address,
                         base.toString(),
-                        Optional.empty(),
+                        source.binDirectory(),
                         source.etcdEndpoints(),
                         source.lease(),
                         source.settings().withInterior(Interior.NONE.from(outside)),
@@ -157,7 +158,34 @@ final class AgentProcesses implements AutoCloseable {
 
         /** Starts the JVM and attaches to it. */
         Agent start() throws IOException {
-            return awaitAttached(launch(List.of()));
+            return start(config);
+        }
+
+        Agent start(AgentConfig with) throws IOException {
+            return awaitAttached(launch(with, List.of()));
+        }
+
+        /** As an operator would. */
+        void pgCtl(String action) throws IOException, InterruptedException {
+            var program = Path.of("/proc/" + postmaster() + "/exe").toRealPath().resolveSibling("pg_ctl");
+            var account = System.getProperty("user.name").equals("root")
+                    ? OsAccount.switchingTo("postgres")
+                    : OsAccount.ofThisProcess();
+            var words = List.of(
+                    program.toString(),
+                    "-D",
+                    home.resolve("data").toString(),
+                    "-l",
+                    home.resolve("logs/by-hand.log").toString(),
+                    action);
+            var ctl = new ProcessBuilder(account.command(words))
+                    .directory(home.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                    .start();
+            if (ctl.waitFor() != 0) {
+                throw new AssertionError("pg_ctl " + action + " failed:\n" + story());
+            }
         }
 
         /** Starts another JVM in place of the one that runs, and attaches to it. */
@@ -169,9 +197,13 @@ final class AgentProcesses implements AutoCloseable {
         }
 
         Process launch(List<String> options) throws IOException {
+            return launch(config, options);
+        }
+
+        private Process launch(AgentConfig with, List<String> options) throws IOException {
             Files.createDirectories(home.resolve("agent"));
             var file = home.resolve("agent/config.json");
-            Files.writeString(file, AgentJson.write(config));
+            Files.writeString(file, AgentJson.write(with));
             var command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx128m",

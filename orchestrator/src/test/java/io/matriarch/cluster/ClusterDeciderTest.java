@@ -11,7 +11,9 @@ import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceAdded;
@@ -260,6 +262,23 @@ class ClusterDeciderTest {
     void pausesOnceAndResumesOnce() {
         assertRefused(aCluster().decide(new ClusterCommand.Resume()), "nothing-to-do");
         assertRefused(aCluster().paused().decide(new ClusterCommand.Pause()), "nothing-to-do");
+    }
+
+    @Test
+    void refusesEveryChangeWhileHandsAreOff() {
+        var handsOff = new ClusterCommand.Pause(Optional.of(true));
+        var event = new ClusterPaused(Instant.EPOCH, Optional.of(true));
+        assertThat(aCluster().paused().decide(handsOff)).isInstanceOf(Decision.Accepted.class);
+        assertRefused(aCluster().happened(event).decide(handsOff), "nothing-to-do");
+        assertRefused(aCluster().happened(event).decide(new ClusterCommand.Restart(instance(2))), "not-ready");
+        assertRefused(aCluster().happened(event).decide(new ClusterCommand.RemoveCluster(false)), "not-ready");
+        assertThat(aCluster().happened(event).decide(new ClusterCommand.Resume()))
+                .isInstanceOf(Decision.Accepted.class);
+        assertThat(aCluster()
+                        .happened(event)
+                        .happened(new ClusterResumed(Instant.EPOCH))
+                        .decide(new ClusterCommand.Restart(instance(2))))
+                .isInstanceOf(Decision.Accepted.class);
     }
 
     private static ClusterSpec spec(ClusterSettings settings, InstanceSpec... more) {

@@ -672,7 +672,7 @@ class InventorySettingsTest {
     @Test
     void saysWhichParametersItDecidesItselfAndLeavesThemOut() {
         var inventory =
-                accepted(ordersWith("pg_parameters: { wal_level: replica, Log_Destination: csvlog, work_mem: 8MB }"));
+                accepted(ordersWith("pg_parameters: { wal_level: replica, Full_Page_Writes: off, work_mem: 8MB }"));
 
         assertThat(cluster(inventory, "orders").spec().settings().parameters()).containsOnlyKeys("work_mem");
         assertThat(inventory.notices())

@@ -122,6 +122,29 @@ public final class TestEtcd implements AutoCloseable {
         start();
     }
 
+    /** Kills the only member and starts it on a snapshot, or without any data. */
+    public void replaceData(Optional<Path> snapshot) throws IOException {
+        kill();
+        var member = members.getFirst();
+        var data = directory.resolve(member.name);
+        Files.move(data, Files.createTempDirectory(directory, "lost-").resolve(member.name));
+        snapshot.ifPresent(file -> ctl(
+                "snapshot",
+                "restore",
+                file.toString(),
+                "--name=" + member.name,
+                "--data-dir=" + data,
+                "--initial-cluster=" + member.initialCluster,
+                "--initial-advertise-peer-urls=http://127.0.0.1:" + member.peerPort));
+        start();
+    }
+
+    /** Starts all members again with that {@code --quota-backend-bytes}. */
+    public void restartWithQuota(long bytes) {
+        members.forEach(member -> member.quotaBytes = bytes);
+        restart();
+    }
+
     /** Stops all members in their tracks ({@code SIGSTOP}): connections stay open, nothing is answered. */
     public void freeze() {
         members.forEach(EtcdProcess::freeze);
@@ -188,6 +211,7 @@ public final class TestEtcd implements AutoCloseable {
         private final String initialCluster;
         private final Optional<TestAuthority> authority;
         private @Nullable Process process;
+        private long quotaBytes;
 
         EtcdProcess(
                 Path directory,
@@ -228,6 +252,7 @@ public final class TestEtcd implements AutoCloseable {
                     "--initial-advertise-peer-urls=" + peerUrl,
                     "--initial-cluster=" + initialCluster,
                     "--initial-cluster-state=new",
+                    "--quota-backend-bytes=" + quotaBytes,
                     "--logger=zap",
                     "--log-outputs=stderr"));
             authority.ifPresent(signed -> command.addAll(List.of(

@@ -1,10 +1,12 @@
 package io.matriarch.agent.logs;
 
+import io.matriarch.agent.postgres.ServerLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
  * A log on this node.
@@ -15,7 +17,7 @@ import java.util.List;
 record LogFile(String name, String source) implements Comparable<LogFile> {
 
     private static final String DATA_OF_POSTGRES = "data";
-    private static final String LOG_OF_POSTGRES = "logs/postgresql.log";
+    private static final String LOG_OF_POSTGRES = "logs/postgresql";
     private static final String LOGS_OF_PGBACKREST = "logs/";
 
     /** All there are now and may be read: whatever runs for an instance writes its log in a directory below that of the instance. */
@@ -33,13 +35,24 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
         return files.stream().sorted().toList();
     }
 
+    /** Those below, and what PostgreSQL's logging collector writes elsewhere now. */
+    static List<LogFile> toShip(Path instance) throws IOException {
+        var files = new TreeSet<LogFile>();
+        ServerLog.collected(instance.resolve(DATA_OF_POSTGRES)).stream()
+                .filter(Files::isReadable)
+                .forEach(log -> files.add(new LogFile(
+                        (log.startsWith(instance) ? instance.relativize(log) : log).toString(), "postgres")));
+        files.addAll(below(instance));
+        return List.copyOf(files);
+    }
+
     private static boolean isLog(Path path) {
-        return path.toString().endsWith(".log") && Files.isReadable(path);
+        return path.getFileName().toString().matches(".*\\.log|postgresql.*\\.(csv|json)") && Files.isReadable(path);
     }
 
     private static LogFile of(Path relative) {
         var name = relative.toString();
-        if (name.equals(LOG_OF_POSTGRES)) {
+        if (name.startsWith(LOG_OF_POSTGRES)) {
             return new LogFile(name, "postgres");
         }
         var program = relative.getName(0).toString();

@@ -121,7 +121,7 @@ public final class LogShipper implements AutoCloseable {
     private SortedMap<String, Long> sizes() {
         var sizes = new TreeMap<String, Long>();
         try {
-            for (var log : LogFile.below(instance)) {
+            for (var log : LogFile.toShip(instance)) {
                 sizes.put(log.name(), Files.size(instance.resolve(log.name())));
             }
         } catch (IOException | DirectoryIteratorException gone) {
@@ -135,9 +135,9 @@ public final class LogShipper implements AutoCloseable {
         var next = BETWEEN_LOOKS;
         var complaints = new ArrayList<String>();
         try {
-            for (var log : LogFile.below(instance)) {
+            for (var log : LogFile.toShip(instance)) {
                 var piece = LogTail.read(instance.resolve(log.name()), places.of(log.name()));
-                send(log, piece, now, new Loki(wanted.endpoint()));
+                send(log, piece, now, Loki.of(wanted.endpoint(), now.settings()));
                 next = piece.more() ? BETWEEN_PIECES : next;
             }
         } catch (IOException | DirectoryIteratorException failure) {
@@ -156,7 +156,7 @@ public final class LogShipper implements AutoCloseable {
     private void send(LogFile log, Piece piece, AgentConfig now, Loki loki) throws IOException {
         if (!piece.lines().isEmpty()) {
             var otherwise = Optional.ofNullable(unfinished.get(log.name())).orElseGet(clock::instant);
-            var times = LogTimes.of(piece.lines(), otherwise, ZoneId.systemDefault());
+            var times = LogTimes.of(piece.lines(), otherwise, zoneOf(log, now));
             var lines = piece.lines().stream().map(Redaction::of).toList();
             push(log, lines.size(), Loki.body(labels(now, log), lines, times), loki);
             unfinished.put(log.name(), times.getLast());
@@ -165,6 +165,14 @@ public final class LogShipper implements AutoCloseable {
             unfinished.remove(log.name());
         }
         piece.next().ifPresent(place -> places.reached(log.name(), place));
+    }
+
+    private static ZoneId zoneOf(LogFile log, AgentConfig config) {
+        return Optional.ofNullable(config.settings().parameters().get("log_timezone"))
+                .filter(name -> log.source().equals("postgres")
+                        && ZoneId.getAvailableZoneIds().contains(name))
+                .map(ZoneId::of)
+                .orElseGet(ZoneId::systemDefault);
     }
 
     /** Returns when Loki has taken the lines, or never will. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 final class LogTimes {
 
     private static final Pattern STAMP = Pattern.compile(
-            "^(\\d{4}-\\d\\d-\\d\\d)[ T](\\d\\d:\\d\\d:\\d\\d)[.,](\\d{3}) ?(Z|[+-]\\d\\d(?::?\\d\\d)?|[A-Z]{3,4}\\b)?");
+            "^(?:\\{\"timestamp\":\")?(\\d{4}-\\d\\d-\\d\\d)[ T](\\d\\d:\\d\\d:\\d\\d)[.,](\\d{3}) ?(Z|[+-]\\d\\d(?::?\\d\\d)?|[A-Z]{3,4}\\b)?");
 
     private LogTimes() {}
 

@@ -1,14 +1,21 @@
 package io.matriarch.agent.logs;
 
 import io.matriarch.agent.AgentJson;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Loki's push API.
@@ -16,7 +23,34 @@ import java.util.SortedMap;
  * @param endpoint such as {@code http://10.10.10.10:3100}
  * @see <a href="https://grafana.com/docs/loki/latest/reference/loki-http-api/#ingest-logs">POST /loki/api/v1/push</a>
  */
-record Loki(String endpoint) {
+record Loki(String endpoint, Map<String, String> headers) {
+
+    Loki(String endpoint) {
+        this(endpoint, Map.of());
+    }
+
+    /** With the declared tenant and login. The password is read from its file each time, so that it can be changed. */
+    static Loki of(String endpoint, ClusterSettings settings) throws IOException {
+        var headers = new TreeMap<String, String>();
+        settings.value(NamedSetting.LOKI_TENANT).ifPresent(tenant -> headers.put("X-Scope-OrgID", tenant));
+        var user = settings.value(NamedSetting.LOKI_USER);
+        var file = settings.value(NamedSetting.LOKI_PASSWORD_FILE);
+        if (user.isPresent()) {
+            var password =
+                    file.isPresent() ? Files.readString(Path.of(file.get())).strip() : "";
+            headers.put(
+                    "Authorization",
+                    "Basic "
+                            + Base64.getEncoder()
+                                    .encodeToString((user.get() + ":" + password).getBytes(StandardCharsets.UTF_8)));
+        }
+        return new Loki(endpoint, headers);
+    }
+
+    @Override
+    public String toString() {
+        return endpoint;
+    }
 
     private static final int PATIENCE_MILLIS = 10_000;
 
@@ -59,6 +93,7 @@ record Loki(String endpoint) {
                 connection.setInstanceFollowRedirects(false);
                 connection.setDoOutput(true);
                 connection.setRequestProperty("Content-Type", "application/json");
+                headers.forEach(connection::setRequestProperty);
                 connection.setFixedLengthStreamingMode(body.length);
                 try (var out = connection.getOutputStream()) {
                     out.write(body);

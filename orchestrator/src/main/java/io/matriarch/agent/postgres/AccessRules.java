@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -153,8 +154,17 @@ public record AccessRules(
 
     /** The text of pg_ident.conf: the account that runs the server may be the superuser. */
     String identities() {
-        return "# Written by Matriarch; changes made here are lost.\n" + MAP + " \"" + osUser.replace("\"", "\"\"")
-                + "\" " + Configuration.SUPERUSER + "\n";
+        return identities(osUser);
+    }
+
+    /** The same, and so may the account of the agent, which is root if it is another. */
+    String identities(String agentUser) {
+        return "# Written by Matriarch; changes made here are lost.\n"
+                + Stream.of(osUser, agentUser)
+                        .distinct()
+                        .map(user ->
+                                "%s \"%s\" %s\n".formatted(MAP, user.replace("\"", "\"\""), Configuration.SUPERUSER))
+                        .collect(Collectors.joining());
     }
 
     private boolean holds(AccessRule rule) {

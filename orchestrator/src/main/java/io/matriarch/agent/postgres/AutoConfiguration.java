@@ -4,8 +4,11 @@ import io.matriarch.protocol.spec.FixedParameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -19,10 +22,16 @@ final class AutoConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutoConfiguration.class);
     private static final String DURABILITY = "synchronous_commit";
+    private static final List<String> OF_ARCHIVE = List.of("archive_mode", "archive_command", "archive_library");
+
+    /** Members need as many as postgresql.conf gives them; more do no harm. */
+    private static final List<String> OF_REPLICATION = List.of("max_wal_senders", "max_replication_slots");
 
     private final Path file;
     private final Path rendered;
     private final ServerFiles files;
+    private final SortedSet<String> removed = new TreeSet<>();
+    private List<String> set = List.of();
 
     AutoConfiguration(Path data, ServerFiles files) {
         this.file = data.resolve("postgresql.auto.conf");
@@ -30,23 +39,77 @@ final class AutoConfiguration {
         this.files = files;
     }
 
-    /** Returns whether there was anything to take out, which a running server has to be told. */
+    /** Returns whether there was anything to take out. */
     synchronized boolean clean() throws IOException {
-        if (!Files.exists(file)) {
-            return false;
-        }
-        var before = Files.readString(file);
-        var after = without(before, this::isDecided);
-        if (after.equals(before)) {
-            return false;
-        }
-        LOG.warn("taken out of postgresql.auto.conf, for Matriarch decides it: {}", names(before, this::isDecided));
-        files.write(file, after);
-        return true;
+        return !takeOut().isEmpty();
     }
 
-    private boolean isDecided(String name) {
-        return FixedParameters.contains(name) || (name.equals(DURABILITY) && isAnybodyWaitedFor());
+    /** The same, and remembers it for {@link #sentences}; the server has to read its configuration if it returns true. */
+    synchronized boolean cleanWhileRunning() throws IOException {
+        var names = takeOut();
+        removed.addAll(names);
+        return !names.isEmpty();
+    }
+
+    /** What is set, and what this agent has taken out. Names only: a value may be a secret. */
+    synchronized List<String> sentences() {
+        var sentences = new ArrayList<String>();
+        if (!set.isEmpty()) {
+            sentences.add("ALTER SYSTEM overrides %s on this instance".formatted(String.join(", ", set)));
+        }
+        if (!removed.isEmpty()) {
+            sentences.add("ALTER SYSTEM of %s was undone: replication or durability depends on it"
+                    .formatted(String.join(", ", removed)));
+        }
+        return sentences;
+    }
+
+    /** The server is started again. */
+    synchronized void forgetRemoved() {
+        removed.clear();
+    }
+
+    private List<String> takeOut() throws IOException {
+        var before = Files.exists(file) ? Files.readString(file) : "";
+        var decided = before.lines()
+                .filter(AutoConfiguration::isSetting)
+                .filter(this::isDecided)
+                .map(AutoConfiguration::name)
+                .toList();
+        set = names(before, name -> !decided.contains(name));
+        if (!decided.isEmpty()) {
+            LOG.warn("taken out of postgresql.auto.conf, for Matriarch decides it: {}", decided);
+            files.write(file, without(before, decided::contains));
+        }
+        return decided;
+    }
+
+    private static boolean isSetting(String line) {
+        return !line.isBlank() && !line.strip().startsWith("#");
+    }
+
+    private boolean isDecided(String line) {
+        var name = name(line);
+        if (OF_REPLICATION.contains(name)) {
+            return number(line.substring(line.indexOf('=') + 1)) < number(renderedValue(name));
+        }
+        return FixedParameters.contains(name)
+                || (name.equals(DURABILITY) && isAnybodyWaitedFor())
+                || (OF_ARCHIVE.contains(name)
+                        && renderedValue("archive_command").contains(BackrestFiles.PROGRAM + " --config="));
+    }
+
+    private static long number(String text) {
+        var digits = text.replaceAll("['\\s]", "");
+        return digits.matches("\\d{1,9}") ? Long.parseLong(digits) : 0;
+    }
+
+    private String renderedValue(String name) {
+        try {
+            return Configuration.valuesIn(Files.readString(rendered)).getOrDefault(name, "");
+        } catch (IOException unreadable) {
+            return "";
+        }
     }
 
     private boolean isAnybodyWaitedFor() {
@@ -66,10 +129,16 @@ final class AutoConfiguration {
     }
 
     private static List<String> names(String text, Predicate<String> decided) {
-        return text.lines().map(AutoConfiguration::name).filter(decided).toList();
+        return text.lines()
+                .filter(AutoConfiguration::isSetting)
+                .map(AutoConfiguration::name)
+                .filter(decided)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static String name(String line) {
-        return line.split("[\\s=]", 2)[0].toLowerCase(Locale.ROOT);
+        return line.strip().split("[\\s=]", 2)[0].toLowerCase(Locale.ROOT);
     }
 }

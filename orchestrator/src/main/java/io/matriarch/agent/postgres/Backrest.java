@@ -206,7 +206,7 @@ public final class Backrest implements Backups {
 
     /** By that it is known that the WAL of this server is the cluster's. */
     private boolean streams(ServerSettings settings) {
-        try (var sql = new Sql(() -> Sql.Target.superuser(settings, Configuration.SUPERUSER), ticker)) {
+        try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
             return sql.ask(ANSWER, Backrest::streams).toOptional().orElse(false);
         }
     }
@@ -264,7 +264,7 @@ public final class Backrest implements Backups {
     }
 
     private Optional<String> waiting(ServerSettings settings) {
-        try (var sql = new Sql(() -> Sql.Target.superuser(settings, Configuration.SUPERUSER), ticker)) {
+        try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
             return sql.ask(ANSWER, Backrest::waiting).toOptional().flatMap(trouble -> trouble);
         }
     }

@@ -50,6 +50,8 @@ record BackrestFiles(Home home) {
         lines.add("[global]");
         repository(settings, backups).forEach((option, value) -> lines.add("repo1-" + option + "=" + value));
         lines.add("log-path=" + home.logs());
+        // Off by default since 2.53, and errors are read from there.
+        lines.add("log-level-stderr=warn");
         lines.add("lock-path=" + directory().resolve("lock"));
         lines.add("spool-path=" + directory().resolve("spool"));
         lines.add("archive-push-queue-max=" + MOST_WAITING);

@@ -139,6 +139,7 @@ public final class Commands {
                 .directory(workingDirectory.toFile())
                 .redirectInput(input.toFile());
         sanitize(builder.environment());
+        builder.environment().put("PGOPTIONS", AgentSession.OPTIONS);
         builder.environment().putAll(environment);
         return builder;
     }

@@ -274,6 +274,8 @@ record Configuration(
         values.put("tcp_keepalives_interval", "2");
         values.put("tcp_keepalives_count", "3");
         values.put("log_line_prefix", "%m [%p] %q%u@%d ");
+        values.put("log_destination", "stderr");
+        values.put("logging_collector", "off");
         values.put("log_checkpoints", "on");
         values.put("log_lock_waits", "on");
         values.put("lc_messages", "C");
@@ -312,8 +314,7 @@ record Configuration(
         values.put("hot_standby", "on");
         values.put("password_encryption", "scram-sha-256");
         values.put("synchronous_standby_names", waitsFor);
-        values.put("log_destination", "stderr");
-        values.put("logging_collector", "off");
+
         // The agent, not the postmaster, decides what follows a crash: a standby may be the faster answer.
         values.put("restart_after_crash", "off");
         values.put("recovery_target_timeline", "latest");
@@ -345,7 +346,7 @@ record Configuration(
                 }
                 values.put(
                         "primary_conninfo",
-                        connection(upstream, StandbyName.of(settings.instance(), upstream.epoch()))
+                        connection(upstream, StandbyName.of(settings.instance(), upstream.epoch())) + " dbname=postgres"
                                 + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
                 if (settings.isMember(upstream)) {
                     values.put("primary_slot_name", settings.instance().slotName());

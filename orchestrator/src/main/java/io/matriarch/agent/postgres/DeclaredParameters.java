@@ -27,6 +27,7 @@ final class DeclaredParameters {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredParameters.class);
 
     private final Path directory;
+    private final Home home;
     private final Path present;
     private final Path proven;
     private final ServerFiles files;
@@ -45,6 +46,7 @@ final class DeclaredParameters {
             Libraries libraries,
             Supplier<Programs.Search> programs) {
         this.directory = home.directory();
+        this.home = home;
         this.present = home.data().resolve("postgresql.conf");
         this.proven = home.data().resolve("postgresql.conf.proven");
         this.files = files;
@@ -76,7 +78,9 @@ final class DeclaredParameters {
                 .inside()
                 .tuning()
                 .map(tuning -> Tuning.of(tuning, Machine.at(directory)))
+                .map(TreeMap::new)
                 .orElseGet(TreeMap::new);
+        usual.putAll(HostDefaults.of(home, settings.cluster().parameters()));
         return new Parameters(
                 settings.cluster().parameterMark(), loadable(judgedFor(settings).values()), usual, least);
     }
@@ -181,7 +185,8 @@ final class DeclaredParameters {
     }
 
     /** What the server says, with what is known here; {@code version} is the declared major one. */
-    PostgresReport complete(PostgresReport said, Optional<Integer> version, Optional<ContentsReport> contents) {
+    PostgresReport complete(
+            PostgresReport said, Optional<Integer> version, Optional<ContentsReport> contents, List<String> altered) {
         var substitute = said.version()
                 .map(full -> full / 10_000)
                 .filter(major -> version.isPresent() && !version.get().equals(major));
@@ -193,7 +198,8 @@ final class DeclaredParameters {
                         refused(),
                         substitute,
                         Optional.of(missing).filter(some -> !some.isEmpty()),
-                        contents)))
+                        contents,
+                        Optional.of(altered).filter(some -> !some.isEmpty()))))
                 .orElse(said);
     }
 

@@ -102,10 +102,16 @@ final class GivingWay {
     private List<Processes.Stat> end(Set<Long> kept) {
         var main = postmaster.running().orElse(0L);
         var others = processes.childrenOf(main).stream()
-                .filter(child -> child.parent() == main && !kept.contains(child.pid()))
+                .filter(child -> child.parent() == main && !kept.contains(child.pid()) && !isCollector(child))
                 .toList();
         others.forEach(child -> Signal.TERM.send(child.pid()));
         return others;
+    }
+
+    /** The logging collector, and PostgreSQL 14's statistics collector, are in no view, write no WAL, and ignore SIGTERM. */
+    private static boolean isCollector(Processes.Stat process) {
+        var title = Processes.title(process.pid());
+        return title.endsWith(": logger") || title.endsWith(": stats collector");
     }
 
     private static boolean isParallelWorker(Processes.Stat process) {

@@ -16,6 +16,7 @@ final class InitDb {
     private static final Logger LOG = LoggerFactory.getLogger(InitDb.class);
     private static final Duration LONGEST = Duration.ofMinutes(5);
     private static final String SAFE_LOCALE = "C";
+    private static final int FIRST_WITH_CHECKSUMS_BY_DEFAULT = 18;
 
     private final Commands commands;
     private final ServerFiles files;
@@ -38,7 +39,10 @@ final class InitDb {
                     && why.contains("locale name")
                     && !wanted.equals(SAFE_LOCALE)) {
                 LOG.warn("this node has no locale {}: initdb uses {}", wanted, SAFE_LOCALE);
-                return run(target, programs, settings, passwordFile, SAFE_LOCALE);
+                outcome = run(target, programs, settings, passwordFile, SAFE_LOCALE);
+            }
+            if (outcome instanceof Outcome.Done) {
+                HostDefaults.keepTimeZone(target, files);
             }
             return outcome;
         } finally {
@@ -59,6 +63,8 @@ final class InitDb {
                 "--no-instructions"));
         if (settings.cluster().checksums()) {
             words.add("--data-checksums");
+        } else if (programs.major() >= FIRST_WITH_CHECKSUMS_BY_DEFAULT) {
+            words.add("--no-data-checksums");
         }
         return switch (commands.run(words, LONGEST)) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();

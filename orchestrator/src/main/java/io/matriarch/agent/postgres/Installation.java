@@ -141,7 +141,9 @@ final class Installation {
         files.configure(home.data().resolve("postgresql.conf"), configuration.render(role));
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
         files.configure(access(), rules.hostBased());
-        files.configure(home.data().resolve("pg_ident.conf"), rules.identities());
+        files.configure(
+                home.data().resolve("pg_ident.conf"),
+                rules.identities(OsAccount.ofThisProcess().name()));
         altered.clean();
         signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.StandbyOfNobody);
         signal("recovery.signal", role instanceof StartAs.PromotedAtStart);
@@ -149,7 +151,16 @@ final class Installation {
 
     /** Takes back what somebody has altered and is decided here; returns whether a running server has to read its configuration. */
     boolean takeBackAlterations() throws IOException {
-        return altered.clean();
+        return altered.cleanWhileRunning();
+    }
+
+    void forgetUndoneAlterations() {
+        altered.forgetRemoved();
+    }
+
+    /** What ALTER SYSTEM has set, for people. */
+    List<String> alterations() {
+        return altered.sentences();
     }
 
     /** What pgBackRest goes by; there need be no data directory. */

@@ -40,9 +40,10 @@ final class LeaderHistory implements AutoCloseable {
                 replicator.value(),
                 replicationPassword,
                 Optional.empty(),
-                "",
+                AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
                 outside,
-                true);
+                true,
+                Optional.empty());
         sql = new Sql(() -> target, ticker);
     }
 

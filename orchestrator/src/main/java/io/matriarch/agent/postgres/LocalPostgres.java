@@ -63,12 +63,14 @@ public final class LocalPostgres implements PostgresServer {
     private final Sql working;
     private final Sql observing;
     private final Canaries canaries;
+    private final ServerLog log;
     private final DeclaredParameters parameters;
     private final PendingParameters pending = new PendingParameters();
     private final ExtensionSupply extensions;
     private volatile ServerSettings settings;
     private volatile @Nullable ServerState activity;
     private volatile boolean answered;
+    private volatile boolean handsOff;
     private volatile boolean endedOnPurpose;
     private volatile @Nullable ContentsReport contents;
 
@@ -100,7 +102,7 @@ public final class LocalPostgres implements PostgresServer {
         waiting = new Waiting(ticker, pause);
         files = new ServerFiles(account);
         commands = new Commands(account, home.directory());
-        working = new Sql(() -> superuser(Configuration.SUPERUSER), ticker);
+        working = new Sql(() -> superuser(), ticker);
         rewind = new Rewind(commands, files, home.data());
         inspection = new DataInspection(home.data(), commands, rewind, this::programs);
         var check = new ParameterCheck(home.directory(), files, commands);
@@ -108,6 +110,7 @@ public final class LocalPostgres implements PostgresServer {
                 home, files, check, new Libraries(working), () -> programs(inspection.version()));
         installation = new Installation(home, account, files, commands, parameters);
         processes = new Processes(home.data(), waiting);
+        log = new ServerLog(home.data(), installation.log());
         postmaster = new Postmaster(account, home.data(), installation.log(), processes, waiting);
         replacement = new DataReplacement(home.data(), files);
         restore = new BackrestRestore(home, account, inspection);
@@ -125,12 +128,12 @@ public final class LocalPostgres implements PostgresServer {
                 histories,
                 ticker);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
-        observing = new Sql(() -> superuser(Configuration.SUPERUSER), ticker);
+        observing = new Sql(() -> superuser(), ticker);
         Thread.startVirtualThread(() -> {
             Signal.prepare();
             wal.rehearse();
         });
-        canaries = new Canaries(() -> new Sql(() -> superuser(Configuration.SUPERUSER), ticker), ticker);
+        canaries = new Canaries(() -> new Sql(() -> superuser(), ticker), ticker);
     }
 
     /** Makes the certificate that clients are shown, unless it is there: a pooler needs it before there is a server. */
@@ -254,11 +257,13 @@ public final class LocalPostgres implements PostgresServer {
             }
             parameters.primaryHas(inspection.control().settings());
             installation.forgetSocketLock(settings);
+            installation.forgetUndoneAlterations();
             histories.dropUnusedPlaceholders();
             answered = false;
             endedOnPurpose = false;
             working.hangUp();
             observing.hangUp();
+            log.skipToEnd();
             LOG.info("starting PostgreSQL as {}", role);
             return parameters.start(settings, () -> {
                 installation.configure(settings, role);
@@ -277,6 +282,7 @@ public final class LocalPostgres implements PostgresServer {
                 return new Outcome.Failed("it is no standby");
             }
             histories.dropUnusedPlaceholders();
+            log.skipToEnd();
             installation.configure(settings, new StartAs.Standby(leader, true));
             postmaster.signal(Signal.HUP);
             if (leader.catchUp() == CatchUp.UNBLOCK_REPLAY) {
@@ -310,7 +316,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Counted count(Epoch epoch, StandbySet standbys, boolean first) {
-        var connections = (Supplier<Sql>) () -> new Sql(() -> superuser(Configuration.SUPERUSER), ticker);
+        var connections = (Supplier<Sql>) () -> new Sql(() -> superuser(), ticker);
         return new Counting(installation, postmaster, waiting, connections)
                 .by(Configuration.waitingFor(epoch, standbys), first, settings);
     }
@@ -377,7 +383,7 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome checkpoint(boolean endsFile) {
         var archives = settings.cluster().around().backups().isPresent();
-        try (var sql = new Sql(() -> superuser(Configuration.SUPERUSER), ticker)) {
+        try (var sql = new Sql(() -> superuser(), ticker)) {
             return switch (sql.ask(
                     CHECKPOINT,
                     connection -> (!endsFile || !archives || execute(connection, "SELECT pg_catalog.pg_switch_wal()"))
@@ -413,16 +419,27 @@ public final class LocalPostgres implements PostgresServer {
         var answer = observing.ask(patience, this::look);
         if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
             answered = true;
-            takeBackAlterations();
+            if (!handsOff) {
+                takeBackAlterations();
+            }
             var report = wal.complete(said, patience);
             wal.saw(report);
-            var complete = onItsDisks(report);
-            return parameters.complete(complete, settings.cluster().majorVersion(), Optional.ofNullable(contents));
+            var complete = log.explaining(onItsDisks(report));
+            return parameters.complete(
+                    complete,
+                    settings.cluster().majorVersion(),
+                    Optional.ofNullable(contents),
+                    installation.alterations());
         }
         if (postmaster.running().isEmpty()) {
             return observeEnded(patience);
         }
-        return Observation.silent(answer, answered, installation.role());
+        return log.explaining(Observation.silent(answer, answered, installation.role()));
+    }
+
+    @Override
+    public void handsOff(boolean on) {
+        handsOff = on;
     }
 
     private void takeBackAlterations() {
@@ -519,7 +536,7 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private Sql insideOf(DatabaseName database) {
-        return new Sql(() -> superuser(database.value()), ticker);
+        return new Sql(() -> Sql.Target.inside(home, settings, database.value()), ticker);
     }
 
     @Override
@@ -636,8 +653,8 @@ public final class LocalPostgres implements PostgresServer {
                 : Programs.find(directories, Optional.empty());
     }
 
-    private Sql.Target superuser(String database) {
-        return Sql.Target.superuser(settings, database);
+    private Sql.Target superuser() {
+        return Sql.Target.superuser(home, settings);
     }
 
     private static boolean execute(Connection connection, String sql) throws SQLException {

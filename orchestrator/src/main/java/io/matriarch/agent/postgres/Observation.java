@@ -37,8 +37,13 @@ public final class Observation {
                 Optional.empty(),
                 onDisk.timeline(),
                 Optional.empty(),
-                state == ServerState.UNKNOWN ? Optional.of(answer.problem()) : Optional.empty());
+                state == ServerState.UNKNOWN || isRefusal(answer) ? Optional.of(answer.problem()) : Optional.empty());
         return full ? report.with(Supplies.NO_CONNECTION_LEFT) : report;
+    }
+
+    private static boolean isRefusal(Sql.Answer<PostgresReport> answer) {
+        return answer instanceof Sql.Answer.Rejected<PostgresReport>(var state, var _)
+                && !state.equals(CANNOT_CONNECT_NOW);
     }
 
     private static ServerState silentState(Sql.Answer<PostgresReport> answer, boolean answered) {

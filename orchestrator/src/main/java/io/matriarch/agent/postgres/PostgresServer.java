@@ -140,6 +140,9 @@ public interface PostgresServer extends AutoCloseable {
     /** Adopts a running server of this data directory, as after a restart of the agent; empty when none runs. */
     boolean adopt();
 
+    /** While this is on, {@link #observe} corrects nothing that it finds. */
+    default void handsOff(boolean on) {}
+
     /** Called, from any thread, when the postmaster ends by itself or otherwise; before another is started, or not at all. */
     void onExit(Runnable listener);
 

@@ -104,21 +104,26 @@ final class ServerFiles {
         }
     }
 
-    /**
-     * Where the unix socket goes: {@code wanted}, or a short directory of our own when the path would be too long for a socket.
-     */
+    /** Makes the directory of {@link #socket}. */
     Path socketDirectory(Path wanted, int port) throws IOException {
-        var socket = wanted.resolve(".s.PGSQL." + port).toString();
-        if (socket.getBytes(StandardCharsets.UTF_8).length <= LONGEST_SOCKET_PATH) {
-            directory(wanted);
-            return wanted;
+        var chosen = Objects.requireNonNull(socket(wanted, port).getParent());
+        directory(chosen);
+        if (!chosen.equals(wanted)) {
+            requirePrivate(chosen);
         }
-        var shorter = Path.of("/tmp")
-                .resolve(String.format(
-                        Locale.ROOT, "matriarch-%08x", wanted.toString().hashCode()));
-        directory(shorter);
-        requirePrivate(shorter);
-        return shorter;
+        return chosen;
+    }
+
+    /** The server's unix socket: in {@code wanted}, or in a short directory of our own when the path would be too long for a socket. */
+    static Path socket(Path wanted, int port) {
+        var socket = wanted.resolve(".s.PGSQL." + port);
+        return socket.toString().getBytes(StandardCharsets.UTF_8).length <= LONGEST_SOCKET_PATH
+                ? socket
+                : Path.of(
+                        "/tmp",
+                        String.format(
+                                Locale.ROOT, "matriarch-%08x", wanted.toString().hashCode()),
+                        ".s.PGSQL." + port);
     }
 
     /** In a directory that everybody can write, somebody may have been first. */

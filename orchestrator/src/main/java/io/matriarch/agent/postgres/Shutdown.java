@@ -115,11 +115,9 @@ final class Shutdown {
         return titled(": walsender ");
     }
 
+    /** From PostgreSQL 18 on the checkpointer outlives the archiver, so pg_control has to say that its work is done. */
     private boolean isOnlyArchiving() {
-        return !titled(": archiver").isEmpty()
-                && titled(": checkpointer").isEmpty()
-                && senders().isEmpty()
-                && cleanOnDisk.getAsBoolean();
+        return !titled(": archiver").isEmpty() && senders().isEmpty() && cleanOnDisk.getAsBoolean();
     }
 
     private List<Processes.Stat> titled(String part) {

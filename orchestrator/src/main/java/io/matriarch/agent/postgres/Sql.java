@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Deadline;
@@ -7,6 +8,7 @@ import io.matriarch.runtime.Ticker;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -31,6 +33,9 @@ final class Sql implements AutoCloseable {
     /** An attempt that nobody waits for any more ends by itself after this, in seconds. */
     private static final int CONNECT_LIMIT_SECONDS = 5;
 
+    /** The class of SQLSTATEs. */
+    private static final String NOT_AUTHORIZED = "28";
+
     private final Supplier<Target> target;
     private final Ticker ticker;
     private final ReentrantLock lock = new ReentrantLock();
@@ -50,6 +55,7 @@ final class Sql implements AutoCloseable {
      * @param outside whether it is no member of the cluster, and may insist on TLS; with members that would cost a JVM its time when somebody
      *     waits
      * @param replication whether it takes the commands of the replication protocol beside SQL
+     * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login
      */
     record Target(
             NodeAddress address,
@@ -60,24 +66,36 @@ final class Sql implements AutoCloseable {
             Optional<NodeAddress> from,
             String options,
             boolean outside,
-            boolean replication) {
-
-        /** It never waits for standbys, and what is declared for the sessions of others, or of a database, does not hold for it. */
-        private static final String OWN_SETTINGS = "-c synchronous_commit=local -c default_transaction_read_only=off"
-                + " -c statement_timeout=0 -c lock_timeout=0";
+            boolean replication,
+            Optional<Path> socket) {
 
         /** The agent's own way to its server. */
-        static Target superuser(ServerSettings settings, String database) {
+        static Target superuser(Home home, ServerSettings settings) {
+            return local(
+                    home,
+                    settings,
+                    Configuration.SUPERUSER,
+                    AgentSession.SUPERUSER_OPTIONS + AgentSession.CATALOG_ONLY);
+        }
+
+        /** The same into a database, with its search_path. */
+        static Target inside(Home home, ServerSettings settings, String database) {
+            return local(home, settings, database, AgentSession.SUPERUSER_OPTIONS);
+        }
+
+        private static Target local(Home home, ServerSettings settings, String database, String options) {
+            var port = settings.cluster().port();
             return new Target(
                     settings.address(),
-                    settings.cluster().port(),
+                    port,
                     database,
                     Configuration.SUPERUSER,
                     settings.postgresPassword(),
                     Optional.of(settings.address()),
-                    OWN_SETTINGS,
+                    options,
                     false,
-                    false);
+                    false,
+                    Optional.of(ServerFiles.socket(home.sockets(), port)));
         }
     }
 
@@ -193,9 +211,32 @@ final class Sql implements AutoCloseable {
     }
 
     private static Connection connect(Target target) throws SQLException {
-        var properties = new Properties();
+        if (target.socket().isPresent()) {
+            var local = new Properties();
+            local.setProperty("socketFactory", UnixSocketFactory.class.getName());
+            local.setProperty("socketFactoryArg", target.socket().get().toString());
+            local.setProperty("password", "");
+            try {
+                return connect(target, local);
+            } catch (SQLException failed) {
+                if (!isWorthTcp(translated(failed))) {
+                    throw failed;
+                }
+            }
+        }
+        var remote = new Properties();
+        remote.setProperty("password", target.password().value());
+        target.from().ifPresent(own -> remote.setProperty("localSocketAddress", own.value()));
+        return connect(target, remote);
+    }
+
+    private static boolean isWorthTcp(Answer<?> overSocket) {
+        return overSocket instanceof Answer.Unreachable<?>
+                || (overSocket instanceof Answer.Rejected<?>(var state, var _) && state.startsWith(NOT_AUTHORIZED));
+    }
+
+    private static Connection connect(Target target, Properties properties) throws SQLException {
         properties.setProperty("user", target.user());
-        properties.setProperty("password", target.password().value());
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_LIMIT_SECONDS));
         properties.setProperty("socketTimeout", Integer.toString(CONNECT_LIMIT_SECONDS));
         properties.setProperty("ApplicationName", "matriarch");
@@ -204,7 +245,7 @@ final class Sql implements AutoCloseable {
         properties.setProperty("assumeMinServerVersion", "14");
         properties.setProperty("tcpKeepAlive", "true");
         properties.setProperty("sslmode", target.outside() ? "prefer" : "disable");
-        target.from().ifPresent(own -> properties.setProperty("localSocketAddress", own.value()));
+
         if (target.replication()) {
             properties.setProperty("replication", "database");
         }
@@ -214,7 +255,14 @@ final class Sql implements AutoCloseable {
         var database =
                 URLEncoder.encode(target.database(), StandardCharsets.UTF_8).replace("+", "%20");
         var url = "jdbc:postgresql://" + target.address().inUrl() + ":" + target.port() + "/" + database;
-        return DriverManager.getConnection(url, properties);
+        var connection = DriverManager.getConnection(url, properties);
+        try {
+            AgentSession.complete(connection);
+            return connection;
+        } catch (SQLException failed) {
+            abort(connection);
+            throw failed;
+        }
     }
 
     private static <T> Answer<T> translated(SQLException e) {

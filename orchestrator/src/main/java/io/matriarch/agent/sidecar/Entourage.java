@@ -11,12 +11,17 @@ public final class Entourage {
 
     /** All that shall run; a program that is not among them is stopped. */
     public static List<Sidecar> of(Situation situation) {
+        return of(situation, false);
+    }
+
+    /** @param preparedStatements whether the installed PgBouncer has {@code max_prepared_statements} */
+    static List<Sidecar> of(Situation situation, boolean preparedStatements) {
         if (situation.retired()) {
             return List.of();
         }
         var balancerAndExporter =
                 Stream.of(Haproxy.of(situation), PostgresExporter.of(situation)).flatMap(Optional::stream);
-        return Stream.concat(balancerAndExporter, Pgbouncer.of(situation).stream())
+        return Stream.concat(balancerAndExporter, Pgbouncer.of(situation, preparedStatements).stream())
                 .toList();
     }
 }

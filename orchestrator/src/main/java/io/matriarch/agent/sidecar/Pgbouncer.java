@@ -47,20 +47,27 @@ final class Pgbouncer {
 
     private final Situation situation;
     private final PoolerSpec pooler;
+    private final boolean preparedStatements;
 
-    private Pgbouncer(Situation situation, PoolerSpec pooler) {
+    private Pgbouncer(Situation situation, PoolerSpec pooler, boolean preparedStatements) {
+        this.preparedStatements = preparedStatements;
         this.situation = situation;
         this.pooler = pooler;
     }
 
     /** None where the cluster wants none. */
     static List<Sidecar> of(Situation situation) {
+        return of(situation, false);
+    }
+
+    /** @param preparedStatements whether the installed version has {@code max_prepared_statements} */
+    static List<Sidecar> of(Situation situation, boolean preparedStatements) {
         return situation
                 .config()
                 .settings()
                 .around()
                 .pooler()
-                .map(spec -> new Pgbouncer(situation, spec))
+                .map(spec -> new Pgbouncer(situation, spec, preparedStatements))
                 .map(both -> List.of(both.toOwnServer(), both.toLeader()))
                 .orElse(List.of());
     }
@@ -215,6 +222,9 @@ final class Pgbouncer {
                         .collect(Collectors.joining(", ")));
         settings.put("pool_mode", word(pooler.mode()));
         settings.put("max_client_conn", "20000");
+        if (preparedStatements) {
+            settings.put("max_prepared_statements", "200");
+        }
         settings.put("default_pool_size", "32");
         settings.put("reserve_pool_size", "32");
         settings.put("reserve_pool_timeout", "1");

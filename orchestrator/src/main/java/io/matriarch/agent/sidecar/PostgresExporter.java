@@ -62,6 +62,7 @@ final class PostgresExporter {
                 DATA_SOURCE_URI=/postgres?host=%s&port=%d&sslmode=disable&application_name=exporter
                 DATA_SOURCE_USER=%s
                 DATA_SOURCE_PASS_FILE=%s
+                PGOPTIONS=-c default_transaction_isolation=read\\ committed
                 """.formatted(
                         URLEncoder.encode(sockets.toString(), StandardCharsets.UTF_8),
                         config.settings().port(),

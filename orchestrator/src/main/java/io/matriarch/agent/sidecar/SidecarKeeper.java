@@ -1,8 +1,10 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.protocol.spec.PoolMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Map<String, SidecarWorker> workers = new TreeMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Troubles troubles;
+    private final Optional<PoolerVersion> pooler;
     private Optional<Situation> situation = Optional.empty();
 
     /**
@@ -41,6 +44,7 @@ public final class SidecarKeeper implements AutoCloseable {
         this.account = account;
         this.waiting = waiting;
         this.troubles = troubles;
+        this.pooler = PoolerVersion.installed(new Commands(account, Path.of("/")));
     }
 
     /** Brings everything in line with what the agent knows now; returns at once. */
@@ -53,10 +57,20 @@ public final class SidecarKeeper implements AutoCloseable {
             leftBehind().forEach(this::worker);
         }
         situation = Optional.of(next);
+        var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
+        troubles.tell("PgBouncer's version", transactions.flatMap(_ -> pooler).flatMap(PoolerVersion::advice));
         var wanted = new TreeMap<String, Sidecar>();
-        Entourage.of(next).forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
+        wanted(next).forEach(sidecar -> wanted.put(sidecar.name(), sidecar));
         wanted.keySet().forEach(this::worker);
-        workers.forEach((name, worker) -> worker.want(Optional.ofNullable(wanted.get(name))));
+        workers.forEach((name, worker) -> {
+            worker.suspend(next.config().keepsHandsOff());
+            worker.want(Optional.ofNullable(wanted.get(name)));
+        });
+    }
+
+    private List<Sidecar> wanted(Situation now) {
+        return Entourage.of(
+                now, pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent());
     }
 
     /**
@@ -67,7 +81,7 @@ public final class SidecarKeeper implements AutoCloseable {
         var deadline = waiting.deadline(patience);
         Map<SidecarWorker, Sidecar> poolers = new LinkedHashMap<>();
         synchronized (this) {
-            situation.map(Entourage::of).orElse(List.of()).stream()
+            situation.map(this::wanted).orElse(List.of()).stream()
                     .filter(sidecar -> sidecar.reload() instanceof Reload.Console)
                     .forEach(sidecar -> poolers.put(worker(sidecar.name()), sidecar));
         }

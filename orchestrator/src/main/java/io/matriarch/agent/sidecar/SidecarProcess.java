@@ -38,6 +38,7 @@ final class SidecarProcess {
 
     private static final Duration CHECK_PATIENCE = Duration.ofSeconds(10);
     private static final Duration RELOAD_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration SECOND_SIGTERM = Duration.ofMillis(200);
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
     private static final int PROBE_PATIENCE_MILLIS = 2_000;
@@ -290,7 +291,12 @@ final class SidecarProcess {
 
     /** Ends it and all that it has started, by force after a while; returns when none is left. */
     void stop() throws IOException {
-        process.flatMap(running -> ProcessHandle.of(running.pid())).ifPresent(ProcessHandle::destroy);
+        var running = process.flatMap(found -> ProcessHandle.of(found.pid()));
+        running.ifPresent(ProcessHandle::destroy);
+        // From 1.23 on PgBouncer waits for its clients after the first SIGTERM, and exits at the second.
+        if (!waiting.until(waiting.deadline(SECOND_SIGTERM), BETWEEN_LOOKS, this::isGone)) {
+            running.ifPresent(ProcessHandle::destroy);
+        }
         end();
         process = Optional.empty();
         Files.deleteIfExists(home.resolve("process"));
@@ -367,7 +373,7 @@ final class SidecarProcess {
         return Stream.concat(Stream.of(program), command.stream().skip(1)).toList();
     }
 
-    private static Optional<String> find(String program) {
+    static Optional<String> find(String program) {
         if (program.contains("/")) {
             return Files.isExecutable(Path.of(program)) ? Optional.of(program) : Optional.empty();
         }

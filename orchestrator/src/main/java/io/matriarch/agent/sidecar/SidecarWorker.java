@@ -25,6 +25,7 @@ final class SidecarWorker implements Runnable {
     private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
     private Optional<Sidecar> wanted = Optional.empty();
     private volatile Upkeep upkeep;
+    private volatile boolean suspended;
 
     SidecarWorker(String name, SidecarProcess process, Ticker ticker, Troubles troubles) {
         this.name = name;
@@ -39,6 +40,11 @@ final class SidecarWorker implements Runnable {
         wishes.add(sidecar);
     }
 
+    /** While it is suspended it starts, stops and reloads nothing. */
+    void suspend(boolean on) {
+        suspended = on;
+    }
+
     /** Works until its thread is interrupted; the process runs on. */
     @Override
     public void run() {
@@ -48,7 +54,9 @@ final class SidecarWorker implements Runnable {
             wanted.filter(sidecar -> found.filter(sidecar.fingerprint()::equals).isPresent())
                     .ifPresent(sidecar -> upkeep = upkeep.running(sidecar.untold(), ticker.nanos()));
             while (true) {
-                step();
+                if (!suspended) {
+                    step();
+                }
                 troubles.tell(name, upkeep.trouble());
                 var wish = wishes.poll(isToBeTold() ? LISTENS_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 if (wish != null) {
@@ -61,7 +69,7 @@ final class SidecarWorker implements Runnable {
     }
 
     private boolean isToBeTold() {
-        return upkeep.next(wanted, true, ticker.nanos()) == Move.TELL;
+        return !suspended && upkeep.next(wanted, true, ticker.nanos()) == Move.TELL;
     }
 
     /** Whether it has taken over all of {@code sidecar} and was told its orders, or does not run. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.protocol.agent.AgentReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** What is wrong around PostgreSQL, by who says so. For any thread. */
 public final class Troubles {
@@ -29,7 +31,10 @@ public final class Troubles {
         var before = Optional.ofNullable(all.get(name));
         trouble.ifPresentOrElse(what -> all.put(name, what), () -> all.remove(name));
         if (!before.equals(trouble)) {
-            trouble.ifPresentOrElse(what -> LOG.warn("{}", what), () -> LOG.info("{} is well again", name));
+            trouble.ifPresentOrElse(
+                    what -> LOG.atLevel(what.startsWith(AgentReport.ADVICE) ? Level.INFO : Level.WARN)
+                            .log("{}", what),
+                    () -> LOG.info("{} is well again", name));
             ear.accept(List.copyOf(all.values()));
         }
     }

@@ -1,8 +1,10 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,6 +13,7 @@ import java.util.Optional;
  * @param role {@code leader}, {@code replica}, or {@code standby_leader} of a standby cluster
  * @param lagBytes how far a replica is behind the leader
  * @param note progress or what is wrong, for people
+ * @param advice lasting limits of its host, with their remedy
  */
 public record RowBody(
         String cluster,
@@ -22,7 +25,23 @@ public record RowBody(
         Optional<Integer> timeline,
         @JsonProperty("lag_bytes") Optional<Long> lagBytes,
         long epoch,
-        Optional<String> note) {
+        Optional<String> note,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> advice) {
+
+    /** Without advice. */
+    public RowBody(
+            String cluster,
+            String instance,
+            String host,
+            int port,
+            String role,
+            String state,
+            Optional<Integer> timeline,
+            Optional<Long> lagBytes,
+            long epoch,
+            Optional<String> note) {
+        this(cluster, instance, host, port, role, state, timeline, lagBytes, epoch, note, Optional.empty());
+    }
 
     public static RowBody of(ClusterView.Row row) {
         return new RowBody(
@@ -35,7 +54,8 @@ public record RowBody(
                 row.timeline().map(timeline -> timeline.value()),
                 row.lagBytes(),
                 row.epoch().value(),
-                row.note());
+                row.note(),
+                Optional.of(row.advice()).filter(some -> !some.isEmpty()));
     }
 
     /** Whether nothing is left to be done for it: a leader runs, a replica streams and has caught up, or is late because it is to be. */

@@ -17,6 +17,7 @@ import io.matriarch.protocol.spec.LogsSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.runtime.Pause;
+import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +30,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -105,6 +107,10 @@ class LogShipperTest {
     }
 
     private AgentConfig config(Periphery around) {
+        return config(around, Map.of());
+    }
+
+    private AgentConfig config(Periphery around, Map<String, String> named) {
         return new AgentConfig(
                 InstanceId.parse("pg-test-1"),
                 new NodeAddress("127.0.0.1"),
@@ -112,7 +118,7 @@ class LogShipperTest {
                 Optional.empty(),
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                ClusterSettings.defaults().withPeriphery(around),
+                ClusterSettings.defaults().withPeriphery(around).withNamed(new TreeMap<>(named)),
                 List.of(),
                 new Secret("s"),
                 new Secret("s"),
@@ -260,5 +266,29 @@ class LogShipperTest {
         }
         asserting(SOON, () -> assertThat(metrics()).contains("promtail_sent_entries_total"));
         asserting(SOON, () -> assertThat(troubles).isEmpty());
+    }
+
+    @Test
+    void sendsTheCollectorsLogWithTenantLoginAndPathPrefix() throws IOException {
+        var headers = new CopyOnWriteArrayList<String>();
+        loki.createContext("/team/loki/api/v1/push", exchange -> {
+            headers.add(exchange.getRequestHeaders().getFirst("X-Scope-OrgID") + " "
+                    + exchange.getRequestHeaders().getFirst("Authorization"));
+            receive(exchange);
+        });
+        write("data/current_logfiles", "jsonlog log/today.json\n");
+        var line = "{\"timestamp\":\"2026-01-01 08:00:00.000 +08\",\"message\":\"ready\"}";
+        write("data/log/today.json", line + "\n");
+        var password = write("secrets/loki", "sesame\n");
+        shipper.consider(config(
+                Periphery.NONE.withLogs(Optional.of(new LogsSpec(
+                        "http://127.0.0.1:%d/team".formatted(loki.getAddress().getPort()), metricsPort))),
+                Map.of("loki_tenant", "dba", "loki_username", "pg", "loki_password_file", password.toString())));
+
+        Eventually.asserting(
+                SOON,
+                () -> assertThat(received)
+                        .containsExactly(labelled("postgres", "data/log/today.json", "1767225600000000000 " + line)));
+        assertThat(headers).containsExactly("dba Basic cGc6c2VzYW1l");
     }
 }

@@ -46,6 +46,10 @@ final class Herd implements AutoCloseable {
     static final Secret SUPERUSER_PASSWORD = new Secret("s3cret-of-the-superuser");
     static final Secret REPLICATION_PASSWORD = new Secret("s3cret:of\\the-replicator");
 
+    /** The bin directory of the PostgreSQL to test with; the newest installed if the property is not set. */
+    static final List<String> PROGRAMS =
+            Optional.ofNullable(System.getProperty("postgres.bin")).stream().toList();
+
     private final Path directory;
     private final List<Animal> animals = new ArrayList<>();
 
@@ -171,7 +175,7 @@ final class Herd implements AutoCloseable {
                         backupSecrets,
                         new TreeMap<>(),
                         Optional.empty());
-                var home = Home.below(directory.resolve(deeper), member.instance(), List.of());
+                var home = Home.below(directory.resolve(deeper), member.instance(), PROGRAMS);
                 herd.animals.add(new Animal(server(home, own), own, home));
             }
             return herd;
@@ -271,7 +275,8 @@ final class Herd implements AutoCloseable {
                 settings.etcdEndpoints(),
                 settings.periphery(),
                 settings.interior(),
-                settings.safeguard());
+                settings.safeguard(),
+                settings.named());
     }
 
     private static int freePort() {

@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * @param former the system of the cluster that had this name before, whose data were deleted: backups of it may be left
  * @param paused whether no failover is decided for now; absent where nobody says so
  * @param etcdAccess by what etcd lets its clients in; absent where it talks to everybody
+ * @param handsOff true while the agent is to start and reconfigure nothing; absent otherwise
  */
 public record AgentConfig(
         InstanceId instance,
@@ -47,7 +48,8 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<DatabaseName, Secret>> baselines,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SystemIdentifier> former,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> paused,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdAccess> etcdAccess) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdAccess> etcdAccess,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) {
 
     public AgentConfig {
         etcdEndpoints = List.copyOf(etcdEndpoints);
@@ -59,6 +61,70 @@ public record AgentConfig(
     /** By how much this instance applies WAL later than it gets it; empty where it does so at once. */
     public Optional<Duration> delay() {
         return Member.delay(instance, members, settings);
+    }
+
+    public boolean keepsHandsOff() {
+        return handsOff.orElse(false);
+    }
+
+    /** Outside a pause with hands off. */
+    public AgentConfig(
+            InstanceId instance,
+            NodeAddress address,
+            String baseDirectory,
+            Optional<String> binDirectory,
+            List<String> etcdEndpoints,
+            LeaseTimings lease,
+            ClusterSettings settings,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            Optional<BackupSecrets> backupSecrets,
+            Optional<SortedMap<DatabaseName, Secret>> baselines,
+            Optional<SystemIdentifier> former,
+            Optional<Boolean> paused,
+            Optional<EtcdAccess> etcdAccess) {
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                Optional.empty());
+    }
+
+    /** The same in a pause with hands off. */
+    public AgentConfig withHandsOff() {
+        return new AgentConfig(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                Optional.of(true),
+                etcdAccess,
+                Optional.of(true));
     }
 
     /** Of a cluster whose backups need no secrets. */

@@ -46,6 +46,12 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostProbe> probe,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite) {
 
+    /** Begins an entry of {@code troubles} that is no fault: {@code apply} shows it, {@code list} does not. */
+    public static final String ADVICE = "advice: ";
+
+    /** The entry of {@code troubles} by which an agent confirms {@code pause --hands-off}. */
+    public static final String HANDS_OFF = "hands off: the agent starts and reconfigures nothing";
+
     public AgentReport {
         outcomes = List.copyOf(outcomes);
         troubles = List.copyOf(troubles);

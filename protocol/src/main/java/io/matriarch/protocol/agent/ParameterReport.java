@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param substitute PostgreSQL's major version where another is declared
  * @param missing declared libraries that the host lacks and the server goes without, where there are any
  * @param contents what came of declared roles and databases, once that was seen to
+ * @param altered what ALTER SYSTEM has set, in sentences, where there is any
  */
 public record ParameterReport(
         Optional<String> declared,
@@ -27,7 +28,20 @@ public record ParameterReport(
         SortedMap<String, String> refused,
         Optional<Integer> substitute,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> missing,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ContentsReport> contents) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ContentsReport> contents,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered) {
+
+    /** Of a server on which ALTER SYSTEM has set nothing. */
+    public ParameterReport(
+            Optional<String> declared,
+            SortedMap<String, String> pending,
+            List<String> held,
+            SortedMap<String, String> refused,
+            Optional<Integer> substitute,
+            Optional<List<String>> missing,
+            Optional<ContentsReport> contents) {
+        this(declared, pending, held, refused, substitute, missing, contents, Optional.empty());
+    }
 
     /** One that was never told of any. */
     public static final ParameterReport NONE =
@@ -46,6 +60,7 @@ public record ParameterReport(
         pending = Collections.unmodifiableSortedMap(new TreeMap<>(pending));
         held = List.copyOf(held);
         missing = missing.map(List::copyOf);
+        altered = altered.map(List::copyOf);
         refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
     }
 
@@ -77,6 +92,7 @@ public record ParameterReport(
         if (!held.isEmpty()) {
             sentences.add("keeps %s until the leader has been restarted".formatted(String.join(", ", held)));
         }
+        altered.ifPresent(sentences::addAll);
         return sentences;
     }
 }

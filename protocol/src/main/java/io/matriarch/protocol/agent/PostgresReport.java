@@ -164,6 +164,24 @@ public record PostgresReport(
                 replay);
     }
 
+    /** The same with PostgreSQL's own error. */
+    public PostgresReport quoting(String error) {
+        return new PostgresReport(
+                state,
+                role,
+                system,
+                timeline,
+                position,
+                replayed,
+                upstream,
+                standbys,
+                version,
+                Optional.of(error),
+                supplies,
+                parameters,
+                replay);
+    }
+
     /** The same of a server that has failed, and says nothing any more. */
     public PostgresReport failed(String why) {
         return new PostgresReport(

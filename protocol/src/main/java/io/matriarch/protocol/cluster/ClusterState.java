@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param former the system of the cluster that had this name before, whose data were deleted: backups of it may be left
  * @param upstream whom the leader follows in a standby cluster; absent once it was decided that the cluster accepts writes of its own
  * @param spentTimeline the highest timeline number that a server may have taken, while that is above the leader's ({@link TimelineNumbers})
+ * @param handsOff true during a pause in which agents start and reconfigure nothing; absent otherwise
  */
 public record ClusterState(
         ClusterName name,
@@ -51,7 +52,8 @@ public record ClusterState(
         StandbySet standbys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Rollout> rollout,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) {
 
     /** One in which no timeline number above the leader's is spent. */
     public ClusterState(
@@ -88,6 +90,7 @@ public record ClusterState(
                 standbys,
                 rollout,
                 upstream,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -141,8 +141,10 @@ final class Evolution {
             case RolloutCompleted e -> endRollout(state, e.operation());
             case RolloutAbandoned e -> endRollout(state, e.operation());
             case PromotionStarted e -> onPromotionStarted(state, e);
-            case ClusterPaused e -> state.but().paused(true).build();
-            case ClusterResumed e -> state.but().paused(false).moveOn().build();
+            case ClusterPaused e ->
+                state.but().paused(true).handsOff(e.handsOff().orElse(false)).build();
+            case ClusterResumed e ->
+                state.but().paused(false).handsOff(false).moveOn().build();
             case CommandRefused e -> state;
             case ClusterRemovalStarted e -> onRemovalStarted(state, e);
             case ClusterRemoved e -> state.but().lifecycle(Lifecycle.REMOVED).build();

@@ -24,6 +24,7 @@ final class StateBuilder {
     private Optional<Suspicion> suspicion;
     private Optional<Standstill> standstill;
     private boolean paused;
+    private Optional<Boolean> handsOff;
     private Optional<SystemIdentifier> system;
     private Optional<SystemIdentifier> former;
     private Optional<Removal> removal;
@@ -43,6 +44,7 @@ final class StateBuilder {
         suspicion = from.suspicion();
         standstill = from.standstill();
         paused = from.paused();
+        handsOff = from.handsOff();
         system = from.system();
         former = from.former();
         removal = from.removal();
@@ -146,6 +148,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder handsOff(boolean next) {
+        handsOff = Optional.of(next).filter(on -> on);
+        return this;
+    }
+
     StateBuilder paused(boolean next) {
         paused = next;
         return this;
@@ -215,6 +222,7 @@ final class StateBuilder {
                 standbys,
                 rollout,
                 upstream,
-                spentTimeline);
+                spentTimeline,
+                handsOff);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.command;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -54,7 +55,14 @@ public sealed interface ClusterCommand {
     record Failover(Optional<InstanceId> candidate, boolean force) implements ClusterCommand {}
 
     /** Decide no failover until {@link Resume}. */
-    record Pause() implements ClusterCommand {}
+    record Pause(
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) implements ClusterCommand {
+
+        /** Agents go on with their work. */
+        public Pause() {
+            this(Optional.empty());
+        }
+    }
 
     /** Decide failovers again. */
     record Resume() implements ClusterCommand {}

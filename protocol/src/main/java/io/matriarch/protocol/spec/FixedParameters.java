@@ -40,8 +40,6 @@ public final class FixedParameters {
             "archive_cleanup_command",
             "fsync",
             "full_page_writes",
-            "log_destination",
-            "logging_collector",
             "password_encryption",
             "recovery_end_command",
             "recovery_min_apply_delay",

@@ -48,6 +48,24 @@ public record NamedSetting<T>(
             "etcd's `--quota-backend-bytes`, for the warning before it is reached.",
             "a size such as 8GB",
             text -> Units.bytes(text).filter(bytes -> bytes > 0));
+    public static final NamedSetting<String> LOKI_TENANT = declare(
+            "loki_tenant",
+            "",
+            "Tenant of a multi-tenant Loki (`X-Scope-OrgID`).",
+            "a name of letters, digits and . _ -",
+            matching("[\\w.-]{1,150}"));
+    public static final NamedSetting<String> LOKI_USER = declare(
+            "loki_username",
+            "",
+            "User for Loki's basic authentication.",
+            "a name without spaces or a colon",
+            matching("[!-9;-~]{1,150}"));
+    public static final NamedSetting<String> LOKI_PASSWORD_FILE = declare(
+            "loki_password_file",
+            "",
+            "File on each host with that user's password.",
+            "an absolute path",
+            NamedSetting::path);
 
     /** Every one, in the order of the reference. */
     public static List<NamedSetting<?>> all() {
@@ -63,6 +81,10 @@ public record NamedSetting<T>(
 
     private static Function<String, Optional<String>> matching(String pattern) {
         return text -> Optional.of(text).filter(_ -> text.matches(pattern));
+    }
+
+    private static Optional<String> path(String text) {
+        return matching("(/(?!\\.\\.?(/|$))[\\w.@+-]+){1,32}/?").apply(text).map(path -> path.replaceFirst("/$", ""));
     }
 
     private static Optional<Integer> port(String text) {

@@ -103,6 +103,8 @@ final class Proof {
             case LeaseAnswer.Acquired(Acquisition.Taken _) -> hold(until);
             case LeaseAnswer.Renewed(Renewal.Renewed _) -> hold(leased ? Math.max(leaseUntil, until) : until);
             case LeaseAnswer.Renewed(Renewal.Lost _) -> lose(now);
+            // What was proven before lasts, as when etcd does not answer.
+            case LeaseAnswer.Renewed(Renewal.Forgotten _) -> {}
             // Another leads, or nobody is to: whatever others have said for it is over, too.
             case LeaseAnswer.Acquired(Acquisition.HeldBy _),
                     LeaseAnswer.Acquired(Acquisition.StaleEpoch _),

@@ -1,0 +1,81 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.lease.HourlyCompaction;
+import io.matriarch.lease.LeaderLease;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The primary's agent watches how full etcd is, warns, and compacts its history if nobody else does. */
+final class EtcdUpkeep implements AutoCloseable {
+
+    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final LeaderLease etcd;
+    private final Consumer<Boolean> addressCompacts;
+    private final Troubles troubles;
+    private final Ticker ticker;
+    private final HourlyCompaction compaction = new HourlyCompaction();
+    private final Thread thread;
+    private volatile Optional<ClusterSettings> leading = Optional.empty();
+
+    /** @param addressCompacts hears whether the holder of the virtual IP, which writes far more, may compact */
+    EtcdUpkeep(LeaderLease etcd, Consumer<Boolean> addressCompacts, Troubles troubles, Ticker ticker, Pause pause) {
+        this.etcd = etcd;
+        this.addressCompacts = addressCompacts;
+        this.troubles = troubles;
+        this.ticker = ticker;
+        this.thread = Thread.ofVirtual().name("etcd upkeep").unstarted(() -> run(pause));
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Returns at once. */
+    void consider(ClusterSettings settings, boolean leads) {
+        leading = Optional.of(settings).filter(_ -> leads);
+        addressCompacts.accept(compacts(settings));
+    }
+
+    private static boolean compacts(ClusterSettings settings) {
+        return settings.value(NamedSetting.ETCD_COMPACTION).orElse(true);
+    }
+
+    private void run(Pause pause) {
+        try {
+            while (true) {
+                pause.pause(BETWEEN_CHECKS);
+                check();
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void check() {
+        leading.ifPresentOrElse(this::check, () -> troubles.tell("etcd's space", Optional.empty()));
+    }
+
+    private void check(ClusterSettings settings) {
+        long quota = settings.value(NamedSetting.ETCD_QUOTA).orElseThrow();
+        etcd.space(TIMEOUT).ifPresent(space -> {
+            troubles.tell("etcd's space", space.warning(quota));
+            compaction
+                    .due(space.revision(), ticker.nanos())
+                    .filter(_ -> compacts(settings) && space.wantsCompaction(quota))
+                    .ifPresent(revision -> etcd.compact(revision, TIMEOUT));
+        });
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

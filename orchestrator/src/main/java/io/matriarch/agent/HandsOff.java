@@ -1,0 +1,59 @@
+package io.matriarch.agent;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.PostgresReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What an agent does during {@code pause --hands-off}: it watches and reports, and keeps the leader key. A1 still holds, so a server that accepts
+ * writes without that key is killed.
+ */
+final class HandsOff {
+
+    private HandsOff() {}
+
+    /** In place of every step towards the goal. */
+    static void pursue(Turn turn) {
+        if (turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead) {
+            LeaseKeeping.isHeldFor(turn, lead);
+        }
+        AgentDecider.describe(turn);
+    }
+
+    /** Whether a server that has exited is taken as stopped, without killing what works in its data directory: that may be pg_ctl restart. */
+    static boolean sparesProcesses(Turn turn) {
+        return turn.config.keepsHandsOff() && turn.duty.isIdle();
+    }
+
+    /** Whether a server that was started by hand may run without the leader key. */
+    static boolean allowsStartOf(Turn turn, PostgresReport started) {
+        return turn.config.keepsHandsOff()
+                && started.role()
+                        .filter(role -> role == PostgresReport.ServerRole.STANDBY)
+                        .isPresent();
+    }
+
+    /** The pause is over, and anything may have been changed meanwhile. */
+    static void end(Turn turn) {
+        turn.duty = turn.duty.withReconfigure(true);
+        turn.repair = Repair.none(turn.now);
+        turn.acknowledging = turn.acknowledging.unapplied();
+        turn.server = turn.server.with(d -> {
+            d.directory = Optional.empty();
+            d.endSought = false;
+            d.endOfWal = Optional.empty();
+            d.following = Optional.empty();
+        });
+    }
+
+    /** The troubles of a report; with the confirmation once no work is under way that changes the server. */
+    static List<String> told(Turn turn, boolean atWork) {
+        return turn.config.keepsHandsOff() && !atWork
+                ? Stream.concat(Stream.of(AgentReport.HANDS_OFF), turn.troubles.stream())
+                        .toList()
+                : turn.troubles;
+    }
+}

@@ -1,0 +1,99 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds PostgreSQL's own reason for not starting or not streaming in its log, whether that is stderr, csvlog or jsonlog. */
+public final class ServerLog {
+
+    private static final int TAIL_BYTES = 16 << 10;
+    private static final int LONGEST = 300;
+
+    private static final Pattern FATAL = Pattern.compile(
+            "\\b(?:FATAL|PANIC):  (.*)|,(?:FATAL|PANIC),\\w{5},\"((?:[^\"]|\"\")*+)|\"error_severity\":\"(?:FATAL|PANIC)\".*?\"message\":\"((?:[^\"\\\\]|\\\\.)*+)");
+
+    /** Others concern single clients. */
+    private static final Pattern OF_THE_SERVER = Pattern.compile(
+            "primary server|WAL|timeline|recovery(?! mode)|standby|checkpoint|could not (?:open|read|write|extend|fsync)");
+
+    private final Path data;
+    private final Path stderr;
+    private final Map<Path, Long> skipped = new ConcurrentSkipListMap<>();
+
+    ServerLog(Path data, Path stderr) {
+        this.data = data;
+        this.stderr = stderr;
+    }
+
+    /** The files that the logging collector writes now; none without a collector. */
+    public static List<Path> collected(Path data) {
+        try {
+            return Files.readAllLines(data.resolve("current_logfiles")).stream()
+                    .map(line -> data.resolve(line.substring(line.indexOf(' ') + 1)))
+                    .toList();
+        } catch (IOException noCollector) {
+            return List.of();
+        }
+    }
+
+    /** What is in the log by now explains nothing that follows. */
+    void skipToEnd() {
+        skipped.clear();
+        files().forEach(file -> skipped.put(file, file.toFile().length()));
+    }
+
+    /** The report with the last error of the log, if it is of a server that starts, or of a standby that does not stream. */
+    PostgresReport explaining(PostgresReport report) {
+        var waits = report.state() == ServerState.STARTING
+                || report.upstream().filter(upstream -> !upstream.streaming()).isPresent();
+        if (!waits || report.failure().isPresent()) {
+            return report;
+        }
+        return files().flatMap(file -> lastError(tail(file)).stream())
+                .findFirst()
+                .map(report::quoting)
+                .orElse(report);
+    }
+
+    private Stream<Path> files() {
+        return Stream.concat(collected(data).stream(), Stream.of(stderr));
+    }
+
+    static Optional<String> lastError(String text) {
+        return FATAL.matcher(text)
+                .results()
+                .map(found -> found.group(1) != null
+                        ? found.group(1)
+                        : found.group(2) != null
+                                ? found.group(2).replace("\"\"", "\"")
+                                : found.group(3).replace("\\\"", "\""))
+                .map(message -> message.split("\n|\\\\n", 2)[0])
+                .filter(OF_THE_SERVER.asPredicate())
+                .reduce((_, later) -> later)
+                .map(message -> "FATAL: " + message.substring(0, Math.min(LONGEST, message.length())));
+    }
+
+    private String tail(Path file) {
+        try (var channel = FileChannel.open(file)) {
+            var size = channel.size();
+            var skip = skipped.getOrDefault(file, 0L);
+            var buffer = ByteBuffer.allocate(TAIL_BYTES);
+            channel.read(buffer, Math.max(skip <= size ? skip : 0, size - TAIL_BYTES));
+            return new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+}

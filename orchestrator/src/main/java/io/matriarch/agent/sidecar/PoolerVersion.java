@@ -1,0 +1,42 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.postgres.Commands;
+import io.matriarch.protocol.agent.AgentReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** What the installed PgBouncer can do. */
+record PoolerVersion(int major, int minor) {
+
+    private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d{1,3})\\.(\\d{1,3})");
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Empty if none is installed. */
+    static Optional<PoolerVersion> installed(Commands commands) {
+        return SidecarProcess.find("pgbouncer")
+                .map(program -> commands.run(List.of(program.toString(), "--version"), TIMEOUT))
+                .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
+    }
+
+    static Optional<PoolerVersion> parse(String output) {
+        return VERSION.matcher(output)
+                .results()
+                .findFirst()
+                .map(found -> new PoolerVersion(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))));
+    }
+
+    /** Whether it has {@code max_prepared_statements}. */
+    boolean tracksPreparedStatements() {
+        return major > 1 || minor >= 21;
+    }
+
+    Optional<String> advice() {
+        return Optional.of((AgentReport.ADVICE
+                                + "PgBouncer %d.%d cannot pool prepared statements, so JDBC clients fail with \"prepared statement already exists\":"
+                                + " install PgBouncer 1.21 or newer, or add prepareThreshold=0 to their URL, or declare pgbouncer_poolmode: session")
+                        .formatted(major, minor))
+                .filter(_ -> !tracksPreparedStatements());
+    }
+}

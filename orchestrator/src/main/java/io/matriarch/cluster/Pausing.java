@@ -1,0 +1,51 @@
+package io.matriarch.cluster;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterPaused;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides {@code pause}, and refuses what agents would not carry out while their hands are off. */
+final class Pausing {
+
+    private Pausing() {}
+
+    static Decision pause(ClusterState state, ClusterCommand.Pause command, Instant now) {
+        var handsOff = command.handsOff().filter(on -> on);
+        if (handsOff.isPresent() ? state.handsOff().isPresent() : state.paused()) {
+            return new Decision.Refused(
+                    new Refusal.NothingToDo("cluster %s is paused already".formatted(state.name())));
+        }
+        return handsOff.flatMap(_ -> underWay(state))
+                .<Decision>map(Decision.Refused::new)
+                .orElseGet(() -> new Decision.Accepted(Optional.empty(), List.of(new ClusterPaused(now, handsOff))));
+    }
+
+    /** An operation would be left half done. */
+    private static Optional<Refusal> underWay(ClusterState state) {
+        var tasks = state.instances().values().stream()
+                .flatMap(instance -> instance.task().stream()
+                        .map(task -> new Refusal.Busy(
+                                "%s of %s".formatted(task.kind().word(), instance.id()), task.operation())));
+        var change = state.change().stream()
+                .map(one -> new Refusal.Busy("a change of leader to " + one.subject(), one.operation()));
+        var rollout = state.rollout().stream().map(one -> new Refusal.Busy("a parameter rollout", one.operation()));
+        return Stream.of(change, rollout, tasks)
+                .<Refusal>flatMap(busy -> busy)
+                .findFirst()
+                .or(() -> Optional.<Refusal>of(new Refusal.NotReady(state.name(), "it has no leader yet"))
+                        .filter(_ -> state.leader().isEmpty()));
+    }
+
+    static Decision guarded(ClusterState state, ClusterCommand command, Decision decision) {
+        var changes = decision instanceof Decision.Accepted(var _, var events) && !events.isEmpty();
+        return changes && state.handsOff().isPresent() && !(command instanceof ClusterCommand.Resume)
+                ? new Decision.Refused(
+                        new Refusal.NotReady(state.name(), "it is paused with --hands-off; resume it first"))
+                : decision;
+    }
+}
