@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.logs.LogKeeper;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backrest;
+import io.matriarch.agent.postgres.DataLocation;
 import io.matriarch.agent.postgres.ExtensionInstaller;
 import io.matriarch.agent.postgres.LocalPostgres;
 import io.matriarch.agent.postgres.OsAccount;
@@ -18,7 +19,9 @@ import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -101,7 +104,7 @@ public final class AgentMain {
     private static int run(AgentConfig config, List<ProcessHandle> replaced) throws IOException, InterruptedException {
         var ticker = Ticker.system();
         var base = Path.of(config.baseDirectory());
-        var home = Home.below(
+        var usual = Home.below(
                 base, config.instance(), config.binDirectory().map(List::of).orElse(List.of()));
         var account = account();
         var waiting = new Waiting(ticker, Pause.real());
@@ -110,8 +113,33 @@ public final class AgentMain {
         var admission = new EtcdAdmission(config.etcdAccess().orElse(EtcdAccess.OPEN));
         try (var lease = new EtcdLeaderLease(
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
-                var files = open(config, replaced, lease, waiting);
-                var extensions = ExtensionInstaller.start(home.directory(), why -> troubles.tell("extensions", why));
+                var files = open(config, replaced, lease, waiting)) {
+            giveTo(account, usual.directory());
+            var location = DataLocation.choose(
+                    usual, config.settings().value(NamedSetting.DATA).map(Path::of), account);
+            troubles.tell(
+                    "pg_data",
+                    location.problem().map(problem -> AgentReport.ADVICE + config.instance() + ": " + problem));
+            return run(config, location.home(), files, lease, admission, troubles, gone);
+        } finally {
+            gone.countDown();
+        }
+    }
+
+    private static int run(
+            AgentConfig config,
+            Home home,
+            AgentFiles files,
+            LeaderLease lease,
+            EtcdAdmission admission,
+            Troubles troubles,
+            CountDownLatch gone)
+            throws IOException, InterruptedException {
+        var ticker = Ticker.system();
+        var account = account();
+        var waiting = new Waiting(ticker, Pause.real());
+        var agent = AgentFiles.directory(Path.of(config.baseDirectory()), config.instance());
+        try (var extensions = ExtensionInstaller.start(home.directory(), why -> troubles.tell("extensions", why));
                 var server = new LocalPostgres(
                         home,
                         ServerSettings.of(config),
@@ -120,7 +148,7 @@ public final class AgentMain {
                         ticker,
                         Pause.real(),
                         InstantSource.system());
-                var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data()), waiting);
+                var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data(), agent), waiting);
                 var sidecars = new SidecarKeeper(home.directory(), account, waiting, troubles);
                 var claims = new EtcdAddressKey(
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
@@ -129,7 +157,7 @@ public final class AgentMain {
                 var poolers = new PoolerExporter(home.directory(), waiting, troubles);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
                 var _ = LogKeeper.start(home.directory(), Pause.real())) {
-            giveTo(account, home.directory());
+
             server.certify();
             var process = new AgentProcess(
                     config,
@@ -152,8 +180,6 @@ public final class AgentMain {
                 case RETIRED -> DONE;
                 case BROKEN -> BROKEN;
             };
-        } finally {
-            gone.countDown();
         }
     }
 

@@ -16,8 +16,14 @@ import java.util.List;
  *
  * @param socket where it listens
  * @param data the data directory
+ * @param agent the agent's directory
  */
-record DeadmanProcess(Path socket, Path data) {
+record DeadmanProcess(Path socket, Path data, Path agent) {
+
+    /** With the agent's directory beside the data directory. */
+    DeadmanProcess(Path socket, Path data) {
+        this(socket, data, data.resolveSibling("agent"));
+    }
 
     /**
      * What a JVM needs least with. It writes no file of its own either (UsePerfData): the disk may stand still.
@@ -57,10 +63,6 @@ record DeadmanProcess(Path socket, Path data) {
                         agent().resolve("deadman.log").toFile()));
         builder.environment().keySet().removeIf(name -> name.contains("JAVA") || name.contains("JDK"));
         builder.start();
-    }
-
-    private Path agent() {
-        return data.resolveSibling("agent");
     }
 
     /** The jar that this agent runs from; it needs nothing else. */

@@ -2,6 +2,7 @@ package io.matriarch.inventory;
 
 import io.matriarch.inventory.InventoryKey.Scope;
 import io.matriarch.inventory.InventoryNotice.Kind;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.text.NearMiss;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,7 @@ final class KnownKeys {
             pg_dbsu pg_dbsu_uid pg_dbsu_sudo pg_dbsu_home
             pg_dbsu_ssh_exchange
             pg_etcd_password pg_bin_dir pg_log_dir pg_packages
-            pg_data pg_fs_main pg_fs_bkup pg_fs_backup pg_storage_type pg_dummy_filesize pg_primary_db
+            pg_fs_main pg_fs_bkup pg_fs_backup pg_storage_type pg_dummy_filesize pg_primary_db
             pg_files pg_io_method pg_pwd_enc pg_lc_collate pg_lc_ctype pg_provision pg_init
             pg_reload pg_exists pg_cert_exists pg_clean pg_rm_backup pg_rm_data pg_rm_pkg
             pgsodium_key pgsodium_getkey_script pgbackrest_clean pgbackrest_log_dir
@@ -105,6 +106,6 @@ final class KnownKeys {
 
     /** Whether Ansible reads that key too, so that it may hold what only Ansible understands, such as a template. */
     static boolean mayBeForOthers(String key) {
-        return isOfAnotherModule(key) || LATER.contains(key);
+        return isOfAnotherModule(key) || key.equals(NamedSetting.DATA.key());
     }
 }

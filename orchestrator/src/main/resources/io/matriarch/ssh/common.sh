@@ -6,6 +6,7 @@ home=$1
 shift
 agent=$home/agent
 config=$agent/config.json
+data=$(readlink "$home/pgdata") || data=$home/data
 
 # Whether process $1 is the agent of this instance, and nobody else that has got its number since: nor the shell that starts
 # it, whose arguments hold the same words.
@@ -48,9 +49,9 @@ kill_agents() {
 
 # The deadman watches over the data directory for the agent. It ends by itself when nothing is left to watch over, or now.
 kill_deadmen() {
-    for file in $(grep -laF -- "$home/data" /proc/[0-9]*/cmdline 2>/dev/null); do
+    for file in $(grep -laF -- "$data" /proc/[0-9]*/cmdline 2>/dev/null); do
         case $(tr '\0' ' ' <"$file" 2>/dev/null) in
-            *" io.matriarch.agent.deadman.DeadmanMain "*" $home/data "*)
+            *" io.matriarch.agent.deadman.DeadmanMain "*" $data "*)
                 pid=${file#/proc/}
                 kill -KILL "${pid%/cmdline}" 2>/dev/null
                 ;;

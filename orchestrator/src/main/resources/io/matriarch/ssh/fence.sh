@@ -1,7 +1,6 @@
 # Ends the agent and every process of PostgreSQL, and says so only when none is left that will ever do anything.
 # PostgreSQL's processes, and what they start, work in the data directory: that finds those too that have left the process
 # group or lost their parent.
-data=$home/data
 
 postgres() {
     # "-ef" compares what the links lead to, and starts no process to do so; the text of the link finds what runs in a

@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+import io.matriarch.agent.postgres.DataLocation;
 import io.matriarch.agent.postgres.ServerLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
         var files = new ArrayList<LogFile>();
         try (var directories = Files.newDirectoryStream(instance, Files::isDirectory)) {
             for (var directory : directories) {
-                if (!directory.endsWith(DATA_OF_POSTGRES)) {
+                if (!directory.endsWith(DATA_OF_POSTGRES) && !directory.endsWith("pgdata")) {
                     try (var logs = Files.newDirectoryStream(directory, LogFile::isLog)) {
                         logs.forEach(log -> files.add(of(instance.relativize(log))));
                     }
@@ -38,7 +39,7 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
     /** Those below, and what PostgreSQL's logging collector writes elsewhere now. */
     static List<LogFile> toShip(Path instance) throws IOException {
         var files = new TreeSet<LogFile>();
-        ServerLog.collected(instance.resolve(DATA_OF_POSTGRES)).stream()
+        ServerLog.collected(DataLocation.of(instance)).stream()
                 .filter(Files::isReadable)
                 .forEach(log -> files.add(new LogFile(
                         (log.startsWith(instance) ? instance.relativize(log) : log).toString(), "postgres")));

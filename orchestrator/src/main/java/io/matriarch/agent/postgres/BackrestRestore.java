@@ -1,10 +1,12 @@
 package io.matriarch.agent.postgres;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
@@ -17,7 +19,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -35,6 +40,7 @@ final class BackrestRestore {
     private static final String MISSED = "recovery ended before configured recovery target was reached";
 
     private static final Duration LONGEST = Duration.ofDays(2);
+    private static final Duration QUESTION = Duration.ofMinutes(10);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /** Beyond the backup: WAL comes and goes while it is applied. */
@@ -65,6 +71,7 @@ final class BackrestRestore {
     private final ServerFiles files;
     private final Commands commands;
     private final DataInspection inspection;
+    private final DataReplacement replacement;
 
     /** @param inspection of the data in use */
     BackrestRestore(Home home, OsAccount account, DataInspection inspection) {
@@ -73,6 +80,7 @@ final class BackrestRestore {
         backrest = new BackrestFiles(home);
         files = new ServerFiles(account);
         commands = new Commands(account, home.directory());
+        replacement = new DataReplacement(home.data(), files);
     }
 
     /**
@@ -144,24 +152,43 @@ final class BackrestRestore {
         try {
             for (var infix : List.of(RestoredData.BEING_MADE, RestoredData.MADE)) {
                 for (var earlier : ServerFiles.siblings(home.data(), infix)) {
-                    files.deleteTree(earlier);
+                    replacement.delete(earlier);
                 }
             }
-            var free = Files.getFileStore(home.directory()).getUsableSpace();
+            var parent = Objects.requireNonNull(home.data().getParent());
+            var free = Files.getFileStore(parent).getUsableSpace();
             if (free < backup.bytes() + SPARE_BYTES) {
                 return new Outcome.Failed(
                         "no room for the restored data beside those in use: %d bytes needed, %d free in %s"
-                                .formatted(backup.bytes() + SPARE_BYTES, free, home.directory()));
+                                .formatted(backup.bytes() + SPARE_BYTES, free, parent));
             }
-            var outcome = copy(cluster, restoration, target, backup, progress);
+            var contents = contents(cluster, backup);
+            var younger = Tablespaces.links(home.data()).entrySet().stream()
+                    .filter(link -> !contents.tablespaces()
+                            .containsKey(link.getKey().getFileName().toString()))
+                    .findFirst();
+            if (younger.isPresent() && !(restoration.target() instanceof RecoveryTarget.EndOfBackup)) {
+                return new Outcome.Failed(
+                        ("the tablespace in %s was created after backup %s, and replaying that would overwrite its files, which are in use:"
+                                        + " restore from a later backup, or into a new cluster on other hosts (pg_pitr)")
+                                .formatted(younger.get().getValue(), backup.label()));
+            }
+            var outcome = copy(cluster, options(restoration), target, backup, contents, progress);
             if (outcome instanceof Outcome.Done) {
                 outcome = recover(settings, target);
             }
             if (outcome instanceof Outcome.Done) {
+                new WalVolume(files)
+                        .moveOut(
+                                target,
+                                settings,
+                                attempt + "-"
+                                        + Long.toHexString(Files.getLastModifiedTime(target)
+                                                .toMillis()));
                 RestoredData.mark(files, target, operation);
                 files.rename(target, RestoredData.of(home.data(), operation));
             } else {
-                files.deleteTree(target);
+                replacement.delete(target);
             }
             return outcome;
         } catch (IOException e) {
@@ -169,15 +196,102 @@ final class BackrestRestore {
         }
     }
 
+    /**
+     * Makes in {@code fresh} what pg_basebackup would: the newest backup on the way to {@code leader}, with the WAL that makes it consistent.
+     */
+    Outcome asReplica(ClusterName cluster, Fitness.Past leader, Path fresh, Consumer<Progress> progress)
+            throws IOException {
+        var newest = Backrest.stanza(commands, backrest, cluster)
+                .current()
+                .filter(archive -> archive.system().equals(leader.system()))
+                .stream()
+                .flatMap(archive -> archive.backups().reversed().stream())
+                .filter(kept ->
+                        leader.history().passes(kept.timeline(), kept.backup().to()))
+                .findFirst();
+        if (newest.isEmpty()) {
+            return new Outcome.Failed("the repository here has no backup on the primary's timeline history");
+        }
+        var backup = newest.get().backup();
+        var timeline = newest.get().timeline();
+        var outcome = copy(cluster, List.of("--type=none"), fresh, backup, contents(cluster, backup), progress);
+        if (!(outcome instanceof Outcome.Done)) {
+            return outcome;
+        }
+        var segmentBytes = ControlBytes.read(fresh.resolve("global/pg_control"))
+                .orElseThrow(() -> new IOException("the backup's pg_control cannot be read"))
+                .segmentBytes();
+        var names = new ArrayList<String>();
+        for (var segment = backup.from().value() / segmentBytes;
+                segment <= (backup.to().value() - 1) / segmentBytes;
+                segment++) {
+            names.add(Quarantine.segmentName(timeline, new Lsn(segment * segmentBytes), segmentBytes));
+        }
+        if (timeline.value() > 1) {
+            names.add(TimelineHistory.fileName(timeline));
+        }
+        for (var name : names) {
+            var words = backrest.command(
+                    cluster,
+                    "--pg1-path=" + fresh,
+                    "archive-get",
+                    name,
+                    fresh.resolve("pg_wal").resolve(name).toString());
+            if (!(commands.run(words, QUESTION) instanceof Commands.Ran.Exited exited && exited.succeeded())) {
+                return new Outcome.Failed(
+                        "%s of backup %s cannot be fetched from the archive".formatted(name, backup.label()));
+            }
+        }
+        LOG.info("restored backup {} as a replica", backup.label());
+        return outcome;
+    }
+
+    /** @param tablespaces their locations by oid */
+    private record Contents(int major, SortedMap<String, Path> tablespaces) {}
+
+    private Contents contents(ClusterName cluster, Backup backup) throws IOException {
+        var words = backrest.command(
+                cluster, "--output=json", "--log-level-console=off", "--set=" + backup.label(), "info");
+        if (!(commands.run(words, QUESTION) instanceof Commands.Ran.Exited exited && exited.succeeded())) {
+            throw new IOException("the manifest of backup %s cannot be read".formatted(backup.label()));
+        }
+        var stanza = new ObjectMapper().readTree(exited.output()).path(0);
+        var major = 0;
+        var tablespaces = new TreeMap<String, Path>();
+        for (var one : stanza.path("backup")) {
+            if (one.path("label").asText().equals(backup.label())) {
+                one.path("tablespace")
+                        .forEach(space -> tablespaces.put(
+                                space.path("oid").asText(),
+                                Path.of(space.path("destination").asText())));
+                for (var system : stanza.path("db")) {
+                    major = system.path("id").equals(one.path("database").path("id"))
+                            ? system.path("version").asInt()
+                            : major;
+                }
+            }
+        }
+        return new Contents(major, tablespaces);
+    }
+
     private Outcome copy(
-            ClusterName cluster, Restoration restoration, Path target, Backup backup, Consumer<Progress> progress) {
+            ClusterName cluster,
+            List<String> options,
+            Path target,
+            Backup backup,
+            Contents contents,
+            Consumer<Progress> progress)
+            throws IOException {
         var words = new ArrayList<>(List.of(
                 "--pg1-path=" + target,
                 "--set=" + backup.label(),
                 "--log-level-console=off",
                 "--log-level-stderr=detail",
                 "--no-log-timestamp"));
-        words.addAll(options(restoration));
+        words.addAll(options);
+        var holdings = replacement.holdings(target, contents.tablespaces().values(), contents.major());
+        contents.tablespaces()
+                .forEach((oid, location) -> words.add("--tablespace-map=" + oid + "=" + holdings.get(location)));
         words.add("restore");
         var ran = commands.run(
                 backrest.command(cluster, words.toArray(String[]::new)),

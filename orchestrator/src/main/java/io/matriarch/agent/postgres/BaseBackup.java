@@ -2,10 +2,11 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -19,38 +20,46 @@ final class BaseBackup {
     private static final Pattern PROGRESS = Pattern.compile("(\\d+)/(\\d+) kB");
 
     private final Commands commands;
-    private final ServerFiles files;
 
-    BaseBackup(Commands commands, ServerFiles files) {
+    BaseBackup(Commands commands) {
         this.commands = commands;
-        this.files = files;
     }
 
     /**
-     * Copies into {@code target}, which must not exist; after a failure it does not exist either.
+     * Copies into {@code target}, which must not exist.
      *
      * @param connection in libpq's form, without a password
+     * @param wal an empty directory for its WAL
+     * @param tablespaces by location, where their files go
      */
-    Outcome into(Path target, Programs programs, String connection, Consumer<Progress> progress) {
-        var words = List.of(
+    Outcome into(
+            Path target,
+            Programs programs,
+            String connection,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Path> wal,
+            Map<Path, Path> tablespaces,
+            Consumer<Progress> progress) {
+        var words = new ArrayList<>(List.of(
                 programs.of("pg_basebackup").toString(),
                 "--pgdata=" + target,
                 "--dbname=" + connection,
                 "--wal-method=stream",
                 "--checkpoint=fast",
                 "--no-password",
-                "--progress");
-        var outcome = switch (commands.runWhileActive(words, LONGEST_IDLE, line -> report(line, progress))) {
+                "--progress"));
+        wal.ifPresent(directory -> words.add("--waldir=" + directory));
+        tablespaces.forEach((from, to) -> words.add("--tablespace-mapping=" + escaped(from) + "=" + escaped(to)));
+        return switch (commands.runWhileActive(words, LONGEST_IDLE, line -> report(line, progress))) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
             case Commands.Ran.TimedOut(var program) ->
                 new Outcome.TimedOut(program + " made no progress for " + LONGEST_IDLE);
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
-        if (!(outcome instanceof Outcome.Done)) {
-            discard(target);
-        }
-        return outcome;
+    }
+
+    private static String escaped(Path path) {
+        return path.toString().replace("=", "\\=");
     }
 
     private static void report(String line, Consumer<Progress> progress) {
@@ -72,13 +81,5 @@ final class BaseBackup {
         return String.join(
                 "; ",
                 errors.lines().filter(line -> !PROGRESS.matcher(line).find()).toList());
-    }
-
-    private void discard(Path partial) {
-        try {
-            files.deleteTree(partial);
-        } catch (IOException e) {
-            // The next clone goes to another name, and sweeps this one away.
-        }
     }
 }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Puts a new data directory in the place of another. What was there is kept beside it: as {@code data.replaced-...} until the
@@ -21,16 +24,18 @@ final class DataReplacement {
 
     private final Path data;
     private final ServerFiles files;
+    private final Tablespaces tablespaces;
 
     DataReplacement(Path data, ServerFiles files) {
         this.data = data;
         this.files = files;
+        this.tablespaces = new Tablespaces(files);
     }
 
     /** A name for a directory to build in; earlier attempts that did not get finished are deleted. */
     Path fresh(String stamp) throws IOException {
         for (var unfinished : ServerFiles.siblings(data, NEW)) {
-            files.deleteTree(unfinished);
+            delete(unfinished);
         }
         return sibling(NEW, stamp);
     }
@@ -53,6 +58,10 @@ final class DataReplacement {
             case DataDirectory.Present present -> files.rename(data, kept);
             case DataDirectory.Unusable unusable -> files.rename(data, sibling(UNUSABLE, stamp));
         }
+        for (var other : others()) {
+            tablespaces.detach(other);
+        }
+        tablespaces.attach(fresh);
         files.rename(fresh, data);
     }
 
@@ -63,20 +72,55 @@ final class DataReplacement {
 
     void discardReplaced() throws IOException {
         for (var old : replaced()) {
-            files.deleteTree(old);
+            delete(old);
         }
     }
 
     /** Deletes the data directory and all that was one. */
     void deleteAll() throws IOException {
-        var all = new ArrayList<Path>();
-        all.add(data);
+        for (var directory : all()) {
+            delete(directory);
+        }
+    }
+
+    /** Deletes a data directory with its WAL and its files in tablespaces. */
+    void delete(Path directory) throws IOException {
+        tablespaces.delete(directory);
+        new WalVolume(files).delete(directory);
+        files.deleteTree(directory);
+    }
+
+    /**
+     * Prepares the tablespaces of a data directory that is to be built in {@code fresh}.
+     *
+     * @return by location, where it has to put their files
+     */
+    SortedMap<Path, Path> holdings(Path fresh, Collection<Path> locations, int major) throws IOException {
+        var holdings = new TreeMap<Path, Path>();
+        for (var location : locations) {
+            tablespaces.requireUsable(location, major, all());
+            holdings.put(location, tablespaces.holding(location, fresh));
+        }
+        return holdings;
+    }
+
+    /** Whether a data directory was put aside, or is being built. */
+    boolean hasOthers() throws IOException {
+        return !others().isEmpty();
+    }
+
+    private List<Path> all() throws IOException {
+        var all = new ArrayList<>(List.of(data));
+        all.addAll(others());
+        return all;
+    }
+
+    private List<Path> others() throws IOException {
+        var others = new ArrayList<Path>();
         for (var infix : List.of(NEW, REPLACED, UNUSABLE, BEFORE_RESTORE, RestoredData.MADE, RestoredData.BEING_MADE)) {
-            all.addAll(ServerFiles.siblings(data, infix));
+            others.addAll(ServerFiles.siblings(data, infix));
         }
-        for (var directory : all) {
-            files.deleteTree(directory);
-        }
+        return others;
     }
 
     private Path sibling(String infix, String stamp) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,17 +30,22 @@ final class InitDb {
     }
 
     /** Makes it in {@code target}; the superuser's password goes through a file that is deleted afterwards. */
-    Outcome into(Path target, Programs programs, ServerSettings settings) throws IOException {
+    Outcome into(
+            Path target,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Path> wal,
+            Programs programs,
+            ServerSettings settings)
+            throws IOException {
         var passwordFile = secrets.resolve("initdb");
         try {
             files.write(passwordFile, settings.postgresPassword().value() + "\n");
             var wanted = settings.cluster().locale();
-            var outcome = run(target, programs, settings, passwordFile, wanted);
+            var outcome = run(target, wal, programs, settings, passwordFile, wanted);
             if (outcome instanceof Outcome.Failed(var why)
                     && why.contains("locale name")
                     && !wanted.equals(SAFE_LOCALE)) {
                 LOG.warn("this node has no locale {}: initdb uses {}", wanted, SAFE_LOCALE);
-                outcome = run(target, programs, settings, passwordFile, SAFE_LOCALE);
+                outcome = run(target, wal, programs, settings, passwordFile, SAFE_LOCALE);
             }
             if (outcome instanceof Outcome.Done) {
                 HostDefaults.keepTimeZone(target, files);
@@ -50,7 +56,13 @@ final class InitDb {
         }
     }
 
-    private Outcome run(Path target, Programs programs, ServerSettings settings, Path passwordFile, String locale) {
+    private Outcome run(
+            Path target,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Path> wal,
+            Programs programs,
+            ServerSettings settings,
+            Path passwordFile,
+            String locale) {
         var words = new ArrayList<>(List.of(
                 programs.of("initdb").toString(),
                 "--pgdata=" + target,
@@ -61,6 +73,7 @@ final class InitDb {
                 "--encoding=" + settings.cluster().encoding(),
                 "--locale=" + locale,
                 "--no-instructions"));
+        wal.ifPresent(directory -> words.add("--waldir=" + directory));
         if (settings.cluster().checksums()) {
             words.add("--data-checksums");
         } else if (programs.major() >= FIRST_WITH_CHECKSUMS_BY_DEFAULT) {

@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Ticker;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -182,6 +183,21 @@ final class LeaderHistory implements AutoCloseable {
                 })
                 .toOptional()
                 .orElse(false);
+    }
+
+    /** The locations of its tablespaces. */
+    Sql.Answer<List<Path>> tablespaces() {
+        return sql.ask(READ, connection -> {
+            var locations = new ArrayList<Path>();
+            try (var statement = connection.createStatement();
+                    var rows = statement.executeQuery(
+                            "SELECT pg_catalog.pg_tablespace_location(oid) FROM pg_catalog.pg_tablespace")) {
+                while (rows.next()) {
+                    locations.add(Path.of(rows.getString(1)));
+                }
+            }
+            return locations.stream().filter(Path::isAbsolute).toList();
+        });
     }
 
     /** The names in its pg_wal; none when it does not answer. */

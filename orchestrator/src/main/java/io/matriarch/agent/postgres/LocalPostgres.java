@@ -13,12 +13,11 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,8 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class LocalPostgres implements PostgresServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalPostgres.class);
-    /** By which the data are known that a cluster began with. */
-    private static final OperationId FIRST = new OperationId("first");
 
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final Duration CHECKPOINT = Duration.ofMinutes(10);
@@ -49,13 +46,13 @@ public final class LocalPostgres implements PostgresServer {
     private final Waiting waiting;
     private final ServerFiles files;
     private final Installation installation;
-    private final Commands commands;
+
     private final Processes processes;
     private final Postmaster postmaster;
     private final Rewind rewind;
     private final DataInspection inspection;
-    private final DataReplacement replacement;
-    private final BackrestRestore restore;
+    private final Provisioning provisioning;
+
     private final OwnWal wal;
     private final HistoryFiles histories;
     private final Comparison comparison;
@@ -70,6 +67,7 @@ public final class LocalPostgres implements PostgresServer {
     private volatile ServerSettings settings;
     private volatile @Nullable ServerState activity;
     private volatile boolean answered;
+    private volatile Deadline quarantineDue;
     private volatile boolean handsOff;
     private volatile boolean endedOnPurpose;
     private volatile @Nullable ContentsReport contents;
@@ -101,7 +99,8 @@ public final class LocalPostgres implements PostgresServer {
         this.clock = clock;
         waiting = new Waiting(ticker, pause);
         files = new ServerFiles(account);
-        commands = new Commands(account, home.directory());
+        quarantineDue = waiting.deadline(Duration.ZERO);
+        var commands = new Commands(account, home.directory());
         working = new Sql(() -> superuser(), ticker);
         rewind = new Rewind(commands, files, home.data());
         inspection = new DataInspection(home.data(), commands, rewind, this::programs);
@@ -112,8 +111,7 @@ public final class LocalPostgres implements PostgresServer {
         processes = new Processes(home.data(), waiting);
         log = new ServerLog(home.data(), installation.log());
         postmaster = new Postmaster(account, home.data(), installation.log(), processes, waiting);
-        replacement = new DataReplacement(home.data(), files);
-        restore = new BackrestRestore(home, account, inspection);
+
         wal = new OwnWal(home.data(), inspection, postmaster, waiting);
         histories = new HistoryFiles(home.data(), files);
         comparison = new Comparison(
@@ -127,6 +125,7 @@ public final class LocalPostgres implements PostgresServer {
                 new WalArchive(commands, new BackrestFiles(home)),
                 histories,
                 ticker);
+        provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
         observing = new Sql(() -> superuser(), ticker);
         Thread.startVirtualThread(() -> {
@@ -148,77 +147,30 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome initialize(Consumer<Progress> progress) {
-        return during(ServerState.INITIALIZING, programs -> {
-            if (!(inspect() instanceof DataDirectory.Absent there)) {
-                return new Outcome.Failed("there is a data directory already");
-            }
-            installation.prepare(settings);
-            var origin = settings.cluster().inside().origin();
-            if (origin.isPresent()) {
-                return initialize(origin.get(), there, progress);
-            }
-            var stamp = Quarantine.stamp(clock.instant());
-            var fresh = replacement.fresh(stamp);
-            var outcome = new InitDb(commands, files, home.secrets()).into(fresh, programs, settings);
-            if (outcome instanceof Outcome.Done) {
-                replacement.replaceBy(fresh, there, stamp);
-                installation.configure(settings, new StartAs.Primary());
-                LOG.info("initialized a new data directory");
-            }
-            return outcome;
-        });
-    }
-
-    private Outcome initialize(Origin origin, DataDirectory.Absent there, Consumer<Progress> progress)
-            throws IOException {
-        installation.configureBackups(settings);
-        var outcome = restore.make(settings, origin.cluster(), FIRST, origin.restoration(), progress);
-        if (outcome instanceof Outcome.Done) {
-            var stamp = Quarantine.stamp(clock.instant());
-            replacement.replaceBy(RestoredData.of(home.data(), FIRST), there, stamp);
-            installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
-            LOG.info("begins with data of {}", origin.cluster());
-        }
-        return outcome;
+        return during(ServerState.INITIALIZING, programs -> provisioning.initialize(settings, programs, progress));
     }
 
     @Override
     public Outcome cloneFrom(Upstream source, Upstream leader, Consumer<Progress> progress) {
         return during(ServerState.CLONING, programs -> {
-            Sql.Answer<Fitness.Past> answer;
-            try (var history = comparison.historyOf(source)) {
-                answer = history.past();
-            }
-            if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs))) {
-                return new Outcome.Failed(source.instance() + " cannot be cloned: " + answer.problem());
-            }
-            var there = inspect();
-            if (there instanceof DataDirectory.Present present
-                    && !present.system().equals(theirs.system())) {
-                return new Outcome.Failed("the data directory here is of another system, " + present.system()
-                        + "; that of " + source.instance() + " is " + theirs.system());
-            }
-            installation.prepare(settings);
-            comparison.reserveWal(leader);
-            var stamp = Quarantine.stamp(clock.instant());
-            var fresh = replacement.fresh(stamp);
-            var connection = installation.configuration(settings).connectionTo(source);
-            var outcome = new BaseBackup(commands, files).into(fresh, programs, connection, progress);
+            var outcome = provisioning.cloneFrom(source, leader, settings, programs, progress);
             if (outcome instanceof Outcome.Done) {
-                replacement.replaceBy(fresh, there, stamp);
-                rewind.forget();
-                wal.wasReplaced();
+                wasReplaced();
                 installation.configure(settings, new StartAs.Standby(leader));
-                LOG.info("cloned {}", source.instance());
             }
             return outcome;
         });
     }
 
+    private void wasReplaced() throws IOException {
+        rewind.forget();
+        wal.wasReplaced();
+    }
+
     @Override
     public void discardReplaced() {
         try {
-            replacement.discardReplaced();
+            provisioning.discardReplaced();
         } catch (IOException e) {
             LOG.warn("a replaced data directory cannot be deleted: {}", e.getMessage());
         }
@@ -421,6 +373,7 @@ public final class LocalPostgres implements PostgresServer {
             answered = true;
             if (!handsOff) {
                 takeBackAlterations();
+                expireQuarantine();
             }
             var report = wal.complete(said, patience);
             wal.saw(report);
@@ -440,6 +393,17 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public void handsOff(boolean on) {
         handsOff = on;
+    }
+
+    private void expireQuarantine() {
+        if (quarantineDue.hasPassed()) {
+            quarantineDue = waiting.deadline(Duration.ofHours(1));
+            var before = clock.instant()
+                    .minus(settings.cluster()
+                            .value(NamedSetting.QUARANTINE_RETENTION)
+                            .orElseThrow());
+            Thread.startVirtualThread(() -> new Quarantine(home.quarantine(), files).deleteBefore(before));
+        }
     }
 
     private void takeBackAlterations() {
@@ -547,26 +511,21 @@ public final class LocalPostgres implements PostgresServer {
                     && present.restoredBy().filter(restore::equals).isPresent()) {
                 return new Outcome.Done();
             }
-            var restored = RestoredData.of(home.data(), restore);
-            if (!Files.isDirectory(restored)) {
-                return new Outcome.Failed("there are no restored data in " + restored);
+            var outcome = provisioning.takeRestored(restore, there);
+            if (outcome instanceof Outcome.Done) {
+                wasReplaced();
+                installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
             }
-            var kept = replacement.restore(restored, there, Quarantine.stamp(clock.instant()));
-            rewind.forget();
-            wal.wasReplaced();
-            installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
-            LOG.info("took the restored data; what was there before stays in {}", kept);
-            return new Outcome.Done();
+            return outcome;
         });
     }
 
     @Override
     public Outcome deleteData() {
         return during(null, programs -> {
-            replacement.deleteAll();
+            provisioning.deleteAll();
             files.deleteTree(installation.configuration(settings).sockets());
-            rewind.forget();
-            wal.wasReplaced();
+            wasReplaced();
             LOG.info("deleted the data directory");
             return new Outcome.Done();
         });

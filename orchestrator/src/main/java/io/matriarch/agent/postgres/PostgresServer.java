@@ -353,7 +353,7 @@ public interface PostgresServer extends AutoCloseable {
         }
     }
 
-    /** Directories and programs of one server, all below {@code <base>/<instance>}. */
+    /** Directories and programs of one server, below {@code <base>/<instance>} unless {@link DataLocation} says otherwise. */
     record Home(Path directory, Path data, Path sockets, Path logs, Path quarantine, List<String> binDirectories) {
 
         public Home {
@@ -374,6 +374,11 @@ public interface PostgresServer extends AutoCloseable {
                     directory.resolve("logs"),
                     directory.resolve("quarantine"),
                     binDirectories);
+        }
+
+        /** The same with the data directory elsewhere. */
+        public Home withData(Path other) {
+            return new Home(directory, other, sockets, logs, quarantine, binDirectories);
         }
 
         /** Passwords in files that only the account of the server can read. */

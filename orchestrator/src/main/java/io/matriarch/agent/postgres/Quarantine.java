@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -12,9 +13,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps the WAL that a rewind throws away: transactions that only the old leader had. */
 final class Quarantine {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
 
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssSSS'Z'").withZone(ZoneOffset.UTC);
@@ -59,6 +64,22 @@ final class Quarantine {
             return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed("the diverged WAL cannot be kept: " + e.getMessage());
+        }
+    }
+
+    /** Deletes what was put here before that time; anything with another name stays. */
+    void deleteBefore(Instant time) {
+        try (var entries = Files.newDirectoryStream(directory, "[0-9]*T[0-9]*Z-tl*")) {
+            for (var kept : entries) {
+                if (kept.getFileName().toString().compareTo(stamp(time)) < 0) {
+                    LOG.info("deleting the quarantined WAL in {}: it is older than pg_quarantine_retention", kept);
+                    files.deleteTree(kept);
+                }
+            }
+        } catch (NoSuchFileException nothingWasKept) {
+            // There was no rewind yet.
+        } catch (IOException e) {
+            LOG.warn("old quarantined WAL cannot be deleted: {}", e.toString());
         }
     }
 

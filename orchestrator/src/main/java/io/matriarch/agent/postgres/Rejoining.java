@@ -105,7 +105,8 @@ final class Rejoining {
     private Outcome rewindKeepingWal(Lsn fork, Upstream leader, ServerSettings settings, Programs programs)
             throws IOException {
         var control = inspection.control();
-        var aside = new DataReplacement(home.data(), files).fresh("wal");
+        // Hard links need the file system of the WAL.
+        var aside = new DataReplacement(WalVolume.of(home.data()).orElse(home.data()), files).fresh("wal");
         try (var common = new RewindWal(home.data(), aside, files, fork, control.segmentBytes())) {
             if (control.checkpoint().isAtLeast(fork)) {
                 // A checkpoint after the divergence may have removed the WAL of the last one before it.

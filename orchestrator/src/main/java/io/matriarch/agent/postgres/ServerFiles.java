@@ -43,6 +43,32 @@ final class ServerFiles {
         account.own(directory);
     }
 
+    /** Whether the server's account can rename that directory, and make others beside it on the same file system. */
+    boolean mayRename(Path directory) throws IOException {
+        var parent = directory.getParent();
+        return parent != null
+                && !Files.isSymbolicLink(directory)
+                && !DataLocation.isMountPoint(directory)
+                && (account.prefix().isEmpty()
+                        ? Files.isWritable(parent)
+                        : Files.getOwner(parent).getName().equals(account.name()));
+    }
+
+    /** Replaces a link at once by another. */
+    void link(Path link, Path target) throws IOException {
+        var fresh = link.resolveSibling("." + link.getFileName() + ".new");
+        Files.deleteIfExists(fresh);
+        Files.createSymbolicLink(fresh, target);
+        rename(fresh, link);
+    }
+
+    /** Copies a file as the account's, and does not return before that is on the disk. */
+    void copy(Path from, Path to) throws IOException {
+        Files.copy(from, to);
+        account.own(to);
+        sync(to);
+    }
+
     /** Replaces a file at once by another, of mode 0600, that is on the disk before it gets its name. */
     void write(Path file, String text) throws IOException {
         var fresh = fresh(file, text);

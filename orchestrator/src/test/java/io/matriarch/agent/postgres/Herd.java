@@ -16,6 +16,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.runtime.FreePort;
 import io.matriarch.runtime.Pause;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -197,6 +199,19 @@ final class Herd implements AutoCloseable {
             herd.close();
             throw e;
         }
+    }
+
+    /** Gives a member that has no data yet named settings of its own, as its agent would find them. */
+    Animal declare(int seq, Map<String, String> named) throws IOException {
+        var before = member(seq);
+        before.server().close();
+        var settings = before.settings().withCluster(before.settings().cluster().withNamed(new TreeMap<>(named)));
+        new ServerFiles(account()).directory(before.home().directory());
+        var location = DataLocation.choose(
+                before.home(), settings.cluster().value(NamedSetting.DATA).map(Path::of), account());
+        assertThat(location.problem()).isEmpty();
+        animals.set(seq - 1, new Animal(server(location.home(), settings), settings, location.home()));
+        return member(seq);
     }
 
     Animal member(int seq) {

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,30 @@ public record NamedSetting<T>(
 
     private static final List<NamedSetting<?>> DECLARED = new ArrayList<>();
 
+    public static final NamedSetting<String> DATA = declare(
+            "pg_data",
+            "",
+            "Data directory of a new instance; by default `<base>/<instance>/data`.",
+            "an absolute path",
+            NamedSetting::path);
+    public static final NamedSetting<String> WAL = declare(
+            "pg_wal_dir",
+            "",
+            "Directory below which WAL is kept, from the next build, clone or restore on.",
+            "an absolute path",
+            NamedSetting::path);
+    public static final NamedSetting<String> CLONE_FROM = declare(
+            "pg_clone_from",
+            "member",
+            "Source of new replicas: `member`, or `backup` where the repository has a suitable one.",
+            "member or backup",
+            matching("member|backup"));
+    public static final NamedSetting<Duration> QUARANTINE_RETENTION = declare(
+            "pg_quarantine_retention",
+            "30d",
+            "How long WAL that a rewind has discarded is kept.",
+            "a duration such as 30d",
+            text -> Units.duration(text).filter(Duration::isPositive));
     public static final NamedSetting<String> SSH_HOST = declare(
             "ansible_host",
             "",

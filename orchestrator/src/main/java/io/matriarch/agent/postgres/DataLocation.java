@@ -1,0 +1,116 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/**
+ * Where an instance has its data directory. That is decided while it has no data, and recorded by the link {@code <instance>/pgdata}, which the
+ * scripts that fence it read too. Without the link it is {@code <instance>/data}.
+ *
+ * @param problem why a declared {@code pg_data} is not used
+ */
+public record DataLocation(Home home, Optional<String> problem) {
+
+    private static final String LINK = "pgdata";
+
+    /** The data directory of the instance whose own directory that is. */
+    public static Path of(Path instance) {
+        try {
+            return Files.readSymbolicLink(instance.resolve(LINK));
+        } catch (IOException noLink) {
+            return instance.resolve("data");
+        }
+    }
+
+    /**
+     * Only for the agent that holds the instance's lock.
+     *
+     * @param declared {@code pg_data}
+     */
+    public static DataLocation choose(
+            Home usual,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Path> declared,
+            OsAccount account)
+            throws IOException {
+        var present = of(usual.directory());
+        var wanted = declared.orElse(present);
+        var isDeclared = present.equals(wanted) || present.equals(wanted.resolve(LINK));
+        // A replacement that was interrupted leaves no data directory, and the data beside it.
+        var hasData = !isEmpty(present) || new DataReplacement(present, new ServerFiles(account)).hasOthers();
+        if (hasData || (isDeclared && !present.equals(usual.data()))) {
+            return new DataLocation(
+                    usual.withData(present),
+                    Optional.of("pg_data %s is not used: this instance keeps its data in %s".formatted(wanted, present))
+                            .filter(_ -> !isDeclared));
+        }
+        if (wanted.equals(usual.data()) && !isMountPoint(wanted)) {
+            return link(usual, wanted);
+        }
+        try {
+            return link(usual, claim(wanted, usual.directory(), new ServerFiles(account)));
+        } catch (IOException unusable) {
+            return new DataLocation(
+                    usual.withData(present),
+                    Optional.of("pg_data %s cannot be used (%s), so the data are in %s"
+                            .formatted(wanted, unusable, present)));
+        }
+    }
+
+    private static DataLocation link(Home usual, Path data) throws IOException {
+        var link = usual.directory().resolve(LINK);
+        Files.deleteIfExists(link);
+        if (!data.equals(usual.data())) {
+            Files.createSymbolicLink(link, data);
+            ServerFiles.sync(usual.directory());
+        }
+        return new DataLocation(usual.withData(data), Optional.empty());
+    }
+
+    /** A data directory is replaced by renaming, which a mount point cannot be: then it is a subdirectory, as PostgreSQL advises. */
+    private static Path claim(Path wanted, Path instance, ServerFiles files) throws IOException {
+        if (!isEmpty(wanted)) {
+            throw new IOException("it is not empty");
+        }
+        files.directory(wanted);
+        var data = files.mayRename(wanted) ? wanted : wanted.resolve(LINK);
+        var owner = data.resolveSibling(data.getFileName() + ".instance");
+        try {
+            Files.writeString(owner, instance.toString(), StandardOpenOption.CREATE_NEW);
+        } catch (FileAlreadyExistsException claimed) {
+            var other = Path.of(Files.readString(owner));
+            if (!other.equals(instance) && Files.exists(other, LinkOption.NOFOLLOW_LINKS)) {
+                throw new IOException("it belongs to " + other, claimed);
+            }
+            Files.writeString(owner, instance.toString());
+        }
+        return data;
+    }
+
+    /** Also a bind mount, which has the device of its parent, and a btrfs subvolume, which is no mount. */
+    static boolean isMountPoint(Path directory) throws IOException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        var real = directory.toRealPath();
+        var escaped = real.toString().replace("\\", "\\134").replace(" ", "\\040");
+        var mounts = new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8);
+        return mounts.lines().anyMatch(mount -> mount.split(" ", -1)[4].equals(escaped))
+                || !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(real.resolve(".."), "unix:dev"));
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return true;
+        }
+        try (var entries = Files.list(directory)) {
+            return entries.allMatch(entry -> entry.endsWith("lost+found") || entry.endsWith(LINK + ".instance"));
+        }
+    }
+}

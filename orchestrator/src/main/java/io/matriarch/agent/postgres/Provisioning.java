@@ -1,0 +1,208 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.Configuration.StartAs;
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.Origin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives a stopped server a data directory: by initdb, as a clone, or from a backup. What was there is put aside by {@link DataReplacement}. */
+final class Provisioning {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
+
+    /** By which the data are known that a cluster began with. */
+    private static final OperationId FIRST = new OperationId("first");
+
+    private final Home home;
+    private final ServerFiles files;
+    private final Commands commands;
+    private final Installation installation;
+    private final DataInspection inspection;
+    private final Comparison comparison;
+    private final InstantSource clock;
+    private final DataReplacement replacement;
+    private final BackrestRestore restore;
+    private final WalVolume walVolume;
+
+    /** A replica from a backup that has not come to stream may lack WAL that no archive has; the next attempt copies a member. */
+    private volatile boolean backupWasTried;
+
+    Provisioning(
+            Home home,
+            OsAccount account,
+            Installation installation,
+            DataInspection inspection,
+            Comparison comparison,
+            InstantSource clock) {
+        this.home = home;
+        this.installation = installation;
+        this.inspection = inspection;
+        this.comparison = comparison;
+        this.clock = clock;
+        files = new ServerFiles(account);
+        commands = new Commands(account, home.directory());
+        replacement = new DataReplacement(home.data(), files);
+        restore = new BackrestRestore(home, account, inspection);
+        walVolume = new WalVolume(files);
+    }
+
+    Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress) throws IOException {
+        if (!(inspection.look() instanceof DataDirectory.Absent there)) {
+            return new Outcome.Failed("there is a data directory already");
+        }
+        installation.prepare(settings);
+        var origin = settings.cluster().inside().origin();
+        if (origin.isPresent()) {
+            return initialize(settings, origin.get(), there, progress);
+        }
+        var stamp = Quarantine.stamp(clock.instant());
+        var fresh = replacement.fresh(stamp);
+        var wal = walVolume.create(settings, stamp);
+        var outcome = new InitDb(commands, files, home.secrets()).into(fresh, wal, programs, settings);
+        if (!(outcome instanceof Outcome.Done)) {
+            discard(fresh, wal.stream().toList());
+            return outcome;
+        }
+        replacement.replaceBy(fresh, there, stamp);
+        installation.configure(settings, new StartAs.Primary());
+        LOG.info("initialized a new data directory");
+        return outcome;
+    }
+
+    private Outcome initialize(
+            ServerSettings settings, Origin origin, DataDirectory.Absent there, Consumer<Progress> progress)
+            throws IOException {
+        installation.configureBackups(settings);
+        var outcome = restore.make(settings, origin.cluster(), FIRST, origin.restoration(), progress);
+        if (outcome instanceof Outcome.Done) {
+            replacement.replaceBy(RestoredData.of(home.data(), FIRST), there, Quarantine.stamp(clock.instant()));
+            installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
+            LOG.info("begins with data of {}", origin.cluster());
+        }
+        return outcome;
+    }
+
+    /** The caller configures the new data directory. */
+    Outcome cloneFrom(
+            Upstream source, Upstream leader, ServerSettings settings, Programs programs, Consumer<Progress> progress)
+            throws IOException {
+        Sql.Answer<Fitness.Past> answer;
+        Sql.Answer<List<Path>> tablespaces;
+        try (var history = comparison.historyOf(source)) {
+            answer = history.past();
+            tablespaces = answer.toOptional().isPresent()
+                    ? history.tablespaces()
+                    : new Sql.Answer.Unreachable<>(answer.problem());
+        }
+        if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs)
+                && tablespaces instanceof Sql.Answer.Value<List<Path>>(var locations))) {
+            return new Outcome.Failed(source.instance() + " cannot be cloned: " + tablespaces.problem());
+        }
+        var there = inspection.look();
+        if (there instanceof DataDirectory.Present present && !present.system().equals(theirs.system())) {
+            return new Outcome.Failed("the data directory here is of another system, " + present.system() + "; that of "
+                    + source.instance() + " is " + theirs.system());
+        }
+        installation.prepare(settings);
+        comparison.reserveWal(leader);
+        var stamp = Quarantine.stamp(clock.instant());
+        var fresh = replacement.fresh(stamp);
+        var outcome = fromBackup(settings, theirs, fresh, stamp, progress)
+                ? new Outcome.Done()
+                : fromMember(source, settings, programs, locations, stamp, progress);
+        if (outcome instanceof Outcome.Done) {
+            replacement.replaceBy(fresh, there, stamp);
+        }
+        return outcome;
+    }
+
+    private boolean fromBackup(
+            ServerSettings settings, Fitness.Past source, Path fresh, String stamp, Consumer<Progress> progress)
+            throws IOException {
+        var cluster = settings.cluster();
+        if (backupWasTried
+                || cluster.around().backups().isEmpty()
+                || cluster.value(NamedSetting.CLONE_FROM)
+                        .filter("backup"::equals)
+                        .isEmpty()) {
+            return false;
+        }
+        backupWasTried = true;
+        installation.configureBackups(settings);
+        if (restore.asReplica(settings.instance().cluster(), source, fresh, progress)
+                instanceof Outcome.Failed(var why)) {
+            LOG.warn("pg_clone_from is backup, but a member is cloned: {}", why);
+            return false;
+        }
+        walVolume.moveOut(fresh, settings, stamp);
+        return true;
+    }
+
+    private Outcome fromMember(
+            Upstream source,
+            ServerSettings settings,
+            Programs programs,
+            List<Path> locations,
+            String stamp,
+            Consumer<Progress> progress)
+            throws IOException {
+        var fresh = replacement.fresh(stamp);
+        var holdings = replacement.holdings(fresh, locations, programs.major());
+        var wal = walVolume.create(settings, stamp);
+        var connection = installation.configuration(settings).connectionTo(source);
+        var outcome = new BaseBackup(commands).into(fresh, programs, connection, wal, holdings, progress);
+        if (outcome instanceof Outcome.Done) {
+            LOG.info("cloned {}", source.instance());
+        } else {
+            discard(fresh, wal.stream().toList());
+            discard(fresh, holdings.values());
+        }
+        return outcome;
+    }
+
+    private void discard(Path fresh, Collection<Path> elsewhere) {
+        try {
+            replacement.delete(fresh);
+            for (var directory : elsewhere) {
+                files.deleteTree(directory);
+            }
+        } catch (IOException e) {
+            LOG.warn("an unfinished data directory cannot be deleted: {}", e.toString());
+        }
+    }
+
+    /** The new data directory streams. */
+    void discardReplaced() throws IOException {
+        backupWasTried = false;
+        replacement.discardReplaced();
+    }
+
+    /** Puts what that restore has made in place; the caller configures it. */
+    Outcome takeRestored(OperationId operation, DataDirectory there) throws IOException {
+        var restored = RestoredData.of(home.data(), operation);
+        if (!Files.isDirectory(restored)) {
+            return new Outcome.Failed("there are no restored data in " + restored);
+        }
+        var kept = replacement.restore(restored, there, Quarantine.stamp(clock.instant()));
+        LOG.info("took the restored data; what was there before stays in {}", kept);
+        return new Outcome.Done();
+    }
+
+    void deleteAll() throws IOException {
+        replacement.deleteAll();
+    }
+}

@@ -1,0 +1,227 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Data, WAL and tablespaces on volumes of their own. Mounting them needs root. */
+@EnabledIfSystemProperty(named = "user.name", matches = "root")
+class StorageIT {
+
+    private final Path root;
+    private final List<Path> mounts = new ArrayList<>();
+    private final ServerFiles files = new ServerFiles(Herd.account());
+
+    StorageIT(@TempDir Path root) throws IOException {
+        this.root = Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Herd.account().own(root);
+    }
+
+    @AfterEach
+    void unmount() throws Exception {
+        for (var mount : mounts) {
+            new ProcessBuilder("umount", "-l", mount.toString()).start().waitFor();
+        }
+    }
+
+    private Path volume(String name) throws Exception {
+        return mount(name, "-ttmpfs", "-omode=700", "volume");
+    }
+
+    private Path mount(String name, String type, String option, String source) throws Exception {
+        var mount = Files.createDirectory(root.resolve(name));
+        assertThat(new ProcessBuilder("mount", type, option, source, mount.toString())
+                        .inheritIO()
+                        .start()
+                        .waitFor())
+                .isZero();
+        mounts.add(mount);
+        Herd.account().own(mount);
+        return mount;
+    }
+
+    private Herd withBackups(int size) throws IOException {
+        files.directory(root.resolve("repository"));
+        var backups = new BackupSpec(Optional.of(root.resolve("repository").toString()), 2, false);
+        return Herd.of(
+                size,
+                "",
+                ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups))),
+                new TreeMap<>());
+    }
+
+    @Test
+    void dataAndWalOnMountPointsSurviveCloneRewindAndABuildFromABackup() throws Exception {
+        try (var herd = withBackups(2)) {
+            var one = herd.declare(
+                    1,
+                    Map.of(
+                            "pg_data",
+                            volume("data1").toString(),
+                            "pg_wal_dir",
+                            volume("wal1").toString()));
+            var two = herd.declare(
+                    2,
+                    Map.of(
+                            "pg_data",
+                            root.resolve("data2").toString(),
+                            "pg_wal_dir",
+                            volume("wal2").toString(),
+                            "pg_clone_from",
+                            "backup"));
+            herd.bootstrap(1);
+            assertThat(one.query("SHOW data_directory")).isEqualTo(root + "/data1/pgdata");
+            assertThat(one.home().data().resolve("pg_wal").toRealPath()).hasParent(root.resolve("wal1"));
+            one.execute("CREATE TABLE t AS SELECT 1 AS i");
+            Herd.assertDone(new Backrest(one.home(), Herd.account(), Ticker.system())
+                    .take(one.settings(), BackupType.FULL, _ -> {}));
+            one.execute("INSERT INTO t VALUES (2)");
+
+            herd.join(2, 1);
+            assertThat(two.query("SHOW data_directory")).isEqualTo(root + "/data2");
+            assertThat(two.home().data().resolve("backup_label.old")).content().contains("pgBackRest");
+            assertThat(two.query("SELECT sum(i) FROM t")).isEqualTo("3");
+
+            Herd.assertDone(two.server().detach());
+            Herd.assertDone(two.server().promote(Herd.LIMIT));
+            Herd.assertDone(two.server().converge());
+            Herd.assertDone(two.server().checkpoint(false));
+            one.execute("INSERT INTO t VALUES (4)");
+            Herd.assertDone(one.server().kill());
+            Herd.assertDone(one.server().rewindTo(two.asUpstream()));
+            Herd.assertDone(one.server().startStandby(two.asUpstream()));
+            herd.awaitStreaming(1, 2);
+            assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
+
+            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            herd.join(1, 2);
+            assertThat(entries(root.resolve("wal1")))
+                    .as("the replaced data directory keeps its WAL")
+                    .hasSize(2);
+            one.server().discardReplaced();
+            assertThat(entries(root.resolve("wal1")))
+                    .containsExactly(one.home().data().resolve("pg_wal").toRealPath());
+
+            var quarantine = new Quarantine(one.home().quarantine(), files);
+            quarantine.deleteBefore(Instant.EPOCH);
+            assertThat(entries(one.home().quarantine())).hasSize(1);
+            quarantine.deleteBefore(Instant.parse("9999-01-01T00:00:00Z"));
+            assertThat(one.home().quarantine()).isEmptyDirectory();
+        }
+        assertThat(root.resolve("wal1")).isEmptyDirectory();
+        assertThat(root.resolve("wal2")).isEmptyDirectory();
+    }
+
+    @Test
+    void tablespacesAreRestoredBesideThoseInUse() throws Exception {
+        var mounted = mount(
+                "mounted",
+                "--bind",
+                "-orw",
+                Files.createDirectory(root.resolve("bound")).toString());
+        var plain = root.resolve("plain");
+        files.directory(plain);
+        try (var herd = withBackups(2)) {
+            var one = herd.declare(1, Map.of("pg_wal_dir", volume("wal").toString()));
+            herd.bootstrap(1);
+            var backups = new Backrest(one.home(), Herd.account(), Ticker.system());
+            Herd.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
+            one.execute(
+                    "CREATE TABLESPACE mounted LOCATION '%s'".formatted(mounted),
+                    "CREATE TABLESPACE plain LOCATION '%s'".formatted(plain),
+                    "CREATE TABLE a TABLESPACE mounted AS SELECT 1 AS i",
+                    "CREATE TABLE b TABLESPACE plain AS SELECT 1 AS i");
+            var restore = new OperationId("restore");
+            assertThat(backups.restore(one.settings(), restore, Restoration.to(new RecoveryTarget.EndOfWal()), _ -> {}))
+                    .asString()
+                    .contains("was created after backup");
+            assertThat(herd.member(2).server().cloneFrom(one.asUpstream(), _ -> {}))
+                    .as("both members are on this machine")
+                    .isInstanceOfSatisfying(
+                            Outcome.Failed.class,
+                            failed -> assertThat(failed.why()).contains("has files of another server"));
+
+            Herd.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
+            one.execute(
+                    "INSERT INTO a VALUES (2)",
+                    "INSERT INTO b VALUES (2)",
+                    "SELECT pg_create_restore_point('here')",
+                    "INSERT INTO a VALUES (4)",
+                    "INSERT INTO b VALUES (4)");
+            var last = one.query("SELECT pg_walfile_name(pg_switch_wal())");
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(one.query("SELECT last_archived_wal FROM pg_stat_archiver"))
+                            .isGreaterThanOrEqualTo(last));
+            Herd.assertDone(backups.restore(
+                    one.settings(), restore, Restoration.to(new RecoveryTarget.RestorePoint("here")), _ -> {}));
+            var sum = "SELECT (SELECT sum(i) FROM a) + (SELECT sum(i) FROM b)";
+            assertThat(one.query(sum)).isEqualTo("14");
+
+            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            Herd.assertDone(one.server().takeRestored(restore));
+            Herd.assertDone(one.server().startPrimary());
+            Herd.awaitState(one, ServerState.RUNNING);
+            assertThat(one.query(sum)).isEqualTo("6");
+            assertThat(Tablespaces.links(one.home().data()).values()).containsExactlyInAnyOrder(mounted, plain);
+            assertThat(one.home().data().resolve("pg_wal").toRealPath()).hasParent(root.resolve("wal"));
+            var before =
+                    ServerFiles.siblings(one.home().data(), ".before-restore-").getFirst();
+            assertThat(Tablespaces.links(before).values())
+                    .hasSize(2)
+                    .doesNotContain(mounted, plain)
+                    .allSatisfy(kept -> assertThat(kept).isNotEmptyDirectory());
+        }
+        assertThat(mounted).isEmptyDirectory();
+        assertThat(ServerFiles.siblings(plain, "")).containsExactly(plain);
+    }
+
+    @Test
+    void anInstanceKeepsItsDataAndTakesNobodyElses() throws IOException {
+        try (var herd = Herd.of(2)) {
+            var usual = herd.member(1).home();
+            var declared = Optional.of(root.resolve("declared"));
+            files.directory(usual.data().resolve("base"));
+            var existing = DataLocation.choose(usual, declared, Herd.account());
+            assertThat(existing.home()).isEqualTo(usual);
+            assertThat(existing.problem().orElseThrow()).contains("keeps its data in " + usual.data());
+
+            var fresh = herd.member(2).home();
+            files.directory(fresh.directory());
+            files.directory(root.resolve("declared/base"));
+            var occupied = DataLocation.choose(fresh, declared, Herd.account());
+            assertThat(occupied.home()).isEqualTo(fresh);
+            assertThat(occupied.problem().orElseThrow()).contains("not empty");
+        }
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+}
