@@ -32,8 +32,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TimeZone;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -158,6 +160,9 @@ public final class AgentMain {
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
                 var _ = LogKeeper.start(home.directory(), Pause.real())) {
 
+            // The JDBC driver sends the default zone with every login, and PostgreSQL refuses a name that it does not
+            // know.
+            TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             server.certify();
             var process = new AgentProcess(
                     config,

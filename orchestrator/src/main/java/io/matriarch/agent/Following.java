@@ -167,6 +167,8 @@ final class Following {
             } else if (!turn.server.converged()) {
                 // The slots by which others can stream from it as soon as it is to lead.
                 turn.serve(new ServerWork.Converge());
+            } else if (turn.server.seen().userSlots().wantsRestart()) {
+                turn.serve(turn.stop());
             }
             return;
         }

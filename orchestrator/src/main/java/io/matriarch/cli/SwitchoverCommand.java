@@ -1,9 +1,12 @@
 package io.matriarch.cli;
 
 import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.SwitchoverRequest;
+import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,9 +20,14 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch switchover pg-test",
-            "  matriarch switchover pg-test --candidate pg-test-2"
+            "  matriarch switchover pg-test --candidate pg-test-2",
+            "",
+            "Waits up to 30 s for the candidate's copies of replication slots, and is refused if they are not ready then."
         })
 final class SwitchoverCommand extends OperationCommand {
+
+    private static final Duration FOR_SLOTS = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofSeconds(2);
 
     @Parameters(index = "0", paramLabel = "CLUSTER")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
@@ -40,6 +48,29 @@ final class SwitchoverCommand extends OperationCommand {
     @Override
     AnswerBody begin(ServerClient server) {
         var body = new SwitchoverRequest(Optional.ofNullable(candidate).map(InstanceId::value));
-        return server.post(Paths.cluster(cluster) + "/switchover", body, AnswerBody.class);
+        var deadline = shell().deadline(FOR_SLOTS);
+        for (var first = true; ; first = false) {
+            try {
+                return server.post(Paths.cluster(cluster) + "/switchover", body, AnswerBody.class);
+            } catch (CliFailure refusal) {
+                if (!refusal.sentence().contains(SlotReport.NOT_READY) || shell().isPast(deadline)) {
+                    throw refusal;
+                }
+                if (first) {
+                    shell().warn("waiting up to %d s: %s".formatted(FOR_SLOTS.toSeconds(), refusal.sentence()));
+                }
+                awaitSlots(server, deadline);
+            }
+        }
+    }
+
+    /** Each refusal is an event in the journal, so it is asked again only when the candidates look ready. */
+    private void awaitSlots(ServerClient server, long deadline) {
+        do {
+            shell().rest(POLL);
+        } while (!shell().isPast(deadline)
+                && server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
+                        .filter(row -> candidate == null || candidate.value().equals(row.instance()))
+                        .anyMatch(row -> row.note().orElse("").contains(SlotReport.NOT_READY)));
     }
 }

@@ -376,6 +376,11 @@ public final class ClusterDecider {
         }
         var ranking = rank(leader, SWITCHOVER_LAG_BYTES, true);
         var chosen = choose(ranking, command.candidate());
+        var slots = chosen.or(command::candidate)
+                .flatMap(candidate -> SlotReadiness.objection(state, seen, leader.instance(), candidate));
+        if (slots.isPresent()) {
+            return refused(slots.get());
+        }
         if (chosen.isEmpty()) {
             return refused(noCandidate(ranking, command.candidate()));
         }

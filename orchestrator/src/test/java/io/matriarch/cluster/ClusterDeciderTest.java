@@ -8,6 +8,8 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.matriarch.failover.Observations;
 import io.matriarch.inventory.Inventories;
+import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -278,6 +280,19 @@ class ClusterDeciderTest {
                         .happened(event)
                         .happened(new ClusterResumed(Instant.EPOCH))
                         .decide(new ClusterCommand.Restart(instance(2))))
+                .isInstanceOf(Decision.Accepted.class);
+    }
+
+    @Test
+    void refusesASwitchoverThatWouldLoseAReplicationSlot() {
+        var hasSlot = ParameterReport.NONE.with(SlotReport.of(List.of("cdc")));
+        var cluster = aCluster().withParameters(1, hasSlot).withParameters(3, hasSlot);
+        assertThat(cluster.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
+                .isInstanceOfSatisfying(
+                        Decision.Refused.class,
+                        refused -> assertThat(refused.refusal().sentence())
+                                .contains("on pg-test-2, replication slot cdc " + SlotReport.NOT_READY));
+        assertThat(cluster.decide(new ClusterCommand.Switchover(Optional.of(instance(3)))))
                 .isInstanceOf(Decision.Accepted.class);
     }
 

@@ -45,6 +45,7 @@ public final class LogShipper implements AutoCloseable {
     private final Pause pause;
     private final Troubles troubles;
     private final Figures figures = new Figures();
+    private final ZoneId hostZone = ZoneId.systemDefault();
     private final MetricsPort metrics;
     private final LogPlaces places;
     /** Where a log goes on behind the last piece: when that ended. */
@@ -167,12 +168,12 @@ public final class LogShipper implements AutoCloseable {
         piece.next().ifPresent(place -> places.reached(log.name(), place));
     }
 
-    private static ZoneId zoneOf(LogFile log, AgentConfig config) {
+    private ZoneId zoneOf(LogFile log, AgentConfig config) {
         return Optional.ofNullable(config.settings().parameters().get("log_timezone"))
                 .filter(name -> log.source().equals("postgres")
                         && ZoneId.getAvailableZoneIds().contains(name))
                 .map(ZoneId::of)
-                .orElseGet(ZoneId::systemDefault);
+                .orElse(hostZone);
     }
 
     /** Returns when Loki has taken the lines, or never will. */

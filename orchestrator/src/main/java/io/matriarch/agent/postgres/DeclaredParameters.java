@@ -199,7 +199,8 @@ final class DeclaredParameters {
                         substitute,
                         Optional.of(missing).filter(some -> !some.isEmpty()),
                         contents,
-                        Optional.of(altered).filter(some -> !some.isEmpty()))))
+                        Optional.of(altered).filter(some -> !some.isEmpty()),
+                        parameters.slots())))
                 .orElse(said);
     }
 

@@ -61,6 +61,7 @@ public final class LocalPostgres implements PostgresServer {
     private final Sql observing;
     private final Canaries canaries;
     private final ServerLog log;
+    private final UserSlots slots;
     private final DeclaredParameters parameters;
     private final PendingParameters pending = new PendingParameters();
     private final ExtensionSupply extensions;
@@ -110,6 +111,7 @@ public final class LocalPostgres implements PostgresServer {
         installation = new Installation(home, account, files, commands, parameters);
         processes = new Processes(home.data(), waiting);
         log = new ServerLog(home.data(), installation.log());
+        slots = new UserSlots(home, files, installation, ticker);
         postmaster = new Postmaster(account, home.data(), installation.log(), processes, waiting);
 
         wal = new OwnWal(home.data(), inspection, postmaster, waiting);
@@ -163,6 +165,7 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private void wasReplaced() throws IOException {
+        slots.forget();
         rewind.forget();
         wal.wasReplaced();
     }
@@ -178,6 +181,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome rewindTo(Upstream leader) {
+        slots.forget();
         return during(ServerState.REWINDING, programs -> rejoining.follow(leader, settings, programs));
     }
 
@@ -210,6 +214,7 @@ public final class LocalPostgres implements PostgresServer {
             parameters.primaryHas(inspection.control().settings());
             installation.forgetSocketLock(settings);
             installation.forgetUndoneAlterations();
+            slots.beforeStart(role instanceof StartAs.Standby);
             histories.dropUnusedPlaceholders();
             answered = false;
             endedOnPurpose = false;
@@ -377,7 +382,7 @@ public final class LocalPostgres implements PostgresServer {
             }
             var report = wal.complete(said, patience);
             wal.saw(report);
-            var complete = log.explaining(onItsDisks(report));
+            var complete = log.explaining(onItsDisks(slots.complete(report, settings, !handsOff)));
             return parameters.complete(
                     complete,
                     settings.cluster().majorVersion(),
@@ -573,6 +578,7 @@ public final class LocalPostgres implements PostgresServer {
         working.close();
         observing.close();
         canaries.close();
+        slots.close();
     }
 
     /** Work on a server of which no process may be left. */

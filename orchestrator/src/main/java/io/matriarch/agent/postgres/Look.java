@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.PostgresReport.Upstream;
+import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
@@ -69,6 +70,8 @@ final class Look {
                                           - current_setting('recovery_min_apply_delay')::interval)
                    END AS behind_seconds,
                    current_setting('matriarch.parameters', true) AS declared,
+                   (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots
+                    WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots,
                    pg_conf_load_time()::text AS loaded_at
             FROM (SELECT pg_is_in_recovery() AS standby) r LEFT JOIN pg_stat_wal_receiver w ON true
             """;
@@ -93,7 +96,12 @@ final class Look {
                 result.next();
                 var report = report(row(result), standbys);
                 var declared = result.getString("declared");
-                return report.with(parameters.at(connection, declared, result.getString("loaded_at")));
+                var slots = Optional.ofNullable(result.getString("slots"))
+                        .map(names -> SlotReport.of(List.of(names.split(" "))))
+                        .orElse(SlotReport.NONE);
+                return report.with(parameters
+                        .at(connection, declared, result.getString("loaded_at"))
+                        .with(slots));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Deadline;
@@ -81,6 +82,21 @@ final class Sql implements AutoCloseable {
         /** The same into a database, with its search_path. */
         static Target inside(Home home, ServerSettings settings, String database) {
             return local(home, settings, database, AgentSession.SUPERUSER_OPTIONS);
+        }
+
+        /** An ordinary session on another member, as the replication role. */
+        static Target replicator(ServerSettings settings, Upstream member) {
+            return new Target(
+                    member.address(),
+                    member.port(),
+                    Configuration.SUPERUSER,
+                    settings.cluster().inside().replicationRole().value(),
+                    settings.replicationPassword(),
+                    Optional.empty(),
+                    AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
+                    false,
+                    false,
+                    Optional.empty());
         }
 
         private static Target local(Home home, ServerSettings settings, String database, String options) {

@@ -138,11 +138,7 @@ class StorageIT {
 
     @Test
     void tablespacesAreRestoredBesideThoseInUse() throws Exception {
-        var mounted = mount(
-                "mounted",
-                "--bind",
-                "-orw",
-                Files.createDirectory(root.resolve("bound")).toString());
+        var mounted = mount("mounted", "--bind", "-orw", Files.createDirectory(root.resolve("bound")).toString());
         var plain = root.resolve("plain");
         files.directory(plain);
         try (var herd = withBackups(2)) {

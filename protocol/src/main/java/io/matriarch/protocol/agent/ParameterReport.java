@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param missing declared libraries that the host lacks and the server goes without, where there are any
  * @param contents what came of declared roles and databases, once that was seen to
  * @param altered what ALTER SYSTEM has set, in sentences, where there is any
+ * @param slots users' replication slots, where there are any
  */
 public record ParameterReport(
         Optional<String> declared,
@@ -29,7 +30,8 @@ public record ParameterReport(
         Optional<Integer> substitute,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> missing,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ContentsReport> contents,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots) {
 
     /** Of a server on which ALTER SYSTEM has set nothing. */
     public ParameterReport(
@@ -40,7 +42,7 @@ public record ParameterReport(
             Optional<Integer> substitute,
             Optional<List<String>> missing,
             Optional<ContentsReport> contents) {
-        this(declared, pending, held, refused, substitute, missing, contents, Optional.empty());
+        this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty());
     }
 
     /** One that was never told of any. */
@@ -62,6 +64,20 @@ public record ParameterReport(
         missing = missing.map(List::copyOf);
         altered = altered.map(List::copyOf);
         refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
+    }
+
+    /** The same with these slots. */
+    public ParameterReport with(SlotReport others) {
+        return new ParameterReport(
+                declared,
+                pending,
+                held,
+                refused,
+                substitute,
+                missing,
+                contents,
+                altered,
+                Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)));
     }
 
     /** Whether the server has read what {@code settings} declare. */
@@ -93,6 +109,7 @@ public record ParameterReport(
             sentences.add("keeps %s until the leader has been restarted".formatted(String.join(", ", held)));
         }
         altered.ifPresent(sentences::addAll);
+        slots.map(SlotReport::sentences).ifPresent(sentences::addAll);
         return sentences;
     }
 }

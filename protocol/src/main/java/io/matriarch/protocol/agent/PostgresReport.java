@@ -164,6 +164,11 @@ public record PostgresReport(
                 replay);
     }
 
+    /** Users' replication slots, as far as it tells. */
+    public SlotReport userSlots() {
+        return parameters.flatMap(ParameterReport::slots).orElse(SlotReport.NONE);
+    }
+
     /** The same with PostgreSQL's own error. */
     public PostgresReport quoting(String error) {
         return new PostgresReport(

@@ -47,6 +47,12 @@ public record NamedSetting<T>(
             "How long WAL that a rewind has discarded is kept.",
             "a duration such as 30d",
             text -> Units.duration(text).filter(Duration::isPositive));
+    public static final NamedSetting<Boolean> SLOT_SYNC = declare(
+            "pg_slot_sync",
+            "true",
+            "Whether standbys keep copies of users' replication slots, and a switchover waits for them.",
+            "true or false",
+            NamedSetting::flag);
     public static final NamedSetting<String> SSH_HOST = declare(
             "ansible_host",
             "",

@@ -1,0 +1,278 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a standby's copies of users' replication slots behind the originals, while it streams from one upstream (docs/slots.md). A physical slot
+ * is created. A logical one cannot be, so its state file is fetched, for the next start. For one thread.
+ */
+final class SlotCopies implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SlotCopies.class);
+
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration ADVANCE = Duration.ofMinutes(10);
+    private static final int MOST_STATE_BYTES = 4_096;
+
+    /** SQLSTATEs of a copy whose WAL is gone, or that was invalidated. */
+    private static final List<String> UNUSABLE = List.of("58P01", "55000");
+
+    /**
+     * What one round has found.
+     *
+     * @param fetched the state files to load, by slot
+     * @param othersStream whether all other members stream from the upstream, so that this one can be spared for a restart
+     */
+    record Round(SlotReport report, SortedMap<String, byte[]> fetched, boolean othersStream) {}
+
+    /** @param room how many more slots it can have */
+    private record Standby(
+            SortedMap<String, ReplicationSlot> slots, Lsn replayed, Lsn oldestWal, int room, boolean syncsItself) {}
+
+    private final Home home;
+    private final ServerSettings settings;
+    private final SlotLedger ledger;
+    private final Ticker ticker;
+    private final Sql source;
+    private final Sql local;
+
+    /** By slot: where the original was when the feedback of its copy had arrived. All catalog rows that are needed from there on are kept. */
+    private final SortedMap<String, Lsn> safeFrom = new TreeMap<>();
+
+    /** Since the server was started, feedback has had time to arrive. */
+    private final Deadline feedbackDue;
+
+    SlotCopies(Home home, ServerSettings settings, Upstream upstream, SlotLedger ledger, Ticker ticker) {
+        this.home = home;
+        this.settings = settings;
+        this.ledger = ledger;
+        this.ticker = ticker;
+        source = new Sql(() -> Sql.Target.replicator(settings, upstream), ticker);
+        local = new Sql(() -> Sql.Target.superuser(home, settings), ticker);
+        feedbackDue = Deadline.in(Duration.ofSeconds(1), ticker);
+    }
+
+    /**
+     * Empty when a server does not answer.
+     *
+     * @param copies false on a standby that is never promoted, which only drops what is left of them
+     */
+    Optional<Round> round(boolean copies) throws IOException {
+        if (!(source.ask(ANSWER, ReplicationSlot::read)
+                        instanceof Sql.Answer.Value<SortedMap<String, ReplicationSlot>>(var all)
+                && local.ask(ANSWER, SlotCopies::standby) instanceof Sql.Answer.Value<Standby>(var here))) {
+            return Optional.empty();
+        }
+        var originals = new TreeMap<>(all);
+        originals.values().removeIf(slot -> !copies || slot.invalid() || !isOfAUser(slot.name()));
+        ledger.add(originals.keySet());
+        var warnings = dropLeftovers(here, originals);
+        var feedback = Optional.ofNullable(all.get(settings.instance().slotName()))
+                        .filter(ReplicationSlot::holdsCatalog)
+                        .isPresent()
+                && feedbackDue.hasPassed();
+        var fetched = new TreeMap<String, byte[]>();
+        var ready = new ArrayList<String>();
+        var unready = new TreeMap<String, String>();
+        originals.forEach((name, original) -> follow(original, here, feedback, fetched)
+                .ifPresentOrElse(why -> unready.put(name, why), () -> ready.add(name)));
+        var othersStream = settings.members().stream()
+                .map(Member::instance)
+                .map(id -> all.get(id.slotName()))
+                .allMatch(
+                        slot -> slot == null || slot.active() || slot.restart().isEmpty());
+        return Optional.of(new Round(new SlotReport(ready, unready, warnings, false), fetched, othersStream));
+    }
+
+    private boolean isOfAUser(String name) {
+        return ReplicationSlot.isOfAUser(name, settings.instance().cluster());
+    }
+
+    /** Returns warnings about the slots that stay. */
+    private List<String> dropLeftovers(Standby here, SortedMap<String, ReplicationSlot> originals) throws IOException {
+        var warnings = new ArrayList<String>();
+        for (var slot : here.slots().values()) {
+            if (originals.containsKey(slot.name())
+                    || slot.active()
+                    || ReplicationSlot.isOfAMember(
+                            slot.name(), settings.instance().cluster())) {
+                continue;
+            }
+            if (ledger.contains(slot.name()) || !isOfAUser(slot.name())) {
+                drop(slot.name());
+            } else if (slot.restart().isPresent()) {
+                warnings.add(
+                        "replication slot %s is only on this standby, has no consumer, and retains WAL; drop it if it is not needed"
+                                .formatted(slot.name()));
+            }
+        }
+        var existing = new ArrayList<>(originals.keySet());
+        existing.addAll(here.slots().keySet());
+        ledger.retain(existing);
+        safeFrom.keySet().retainAll(here.slots().keySet());
+        return warnings;
+    }
+
+    /** Returns why the copy is not ready. */
+    private Optional<String> follow(
+            ReplicationSlot original, Standby here, boolean feedback, SortedMap<String, byte[]> fetched) {
+        var copy = here.slots().get(original.name());
+        if (original.failover() && here.syncsItself()) {
+            return copy == null || copy.invalid()
+                    ? Optional.of("PostgreSQL's slot synchronization has not caught up")
+                    : Optional.empty();
+        }
+        var hasWal = original.restart()
+                .filter(restart -> !restart.isAtLeast(here.oldestWal()))
+                .isEmpty();
+        if (copy == null) {
+            return hasWal || !original.isLogical()
+                    ? Optional.of(create(original, here, fetched))
+                    : Optional.of(noWal());
+        }
+        if (!copy.canFollow(original)) {
+            drop(copy.name());
+            return Optional.of("its copy is being replaced");
+        }
+        var failure = advance(copy, original, here.replayed());
+        if (failure.isPresent() || !original.isLogical()) {
+            return failure.or(() -> Optional.of(noWal()).filter(_ -> !hasWal));
+        }
+        if (!feedback) {
+            safeFrom.remove(copy.name());
+            return Optional.of("the primary does not keep catalog rows for it yet; that needs hot_standby_feedback");
+        }
+        var from =
+                safeFrom.computeIfAbsent(copy.name(), _ -> original.confirmed().orElse(here.replayed()));
+        return Optional.of("its copy is catching up")
+                .filter(_ -> copy.confirmed().filter(at -> at.isAtLeast(from)).isEmpty());
+    }
+
+    private static String noWal() {
+        return "its consumer needs WAL that this standby does not have";
+    }
+
+    /** Returns what the copy waits for. */
+    private String create(ReplicationSlot original, Standby here, SortedMap<String, byte[]> fetched) {
+        var name = Quoting.literal(original.name());
+        if (here.room() <= fetched.size()) {
+            return "max_replication_slots is reached on this standby";
+        }
+        if (!original.isLogical()) {
+            var made = whileStandby(
+                    local,
+                    ANSWER,
+                    "pg_catalog.pg_create_physical_replication_slot(%s, %s)"
+                            .formatted(name, original.restart().isPresent()));
+            return made.toOptional().isPresent() ? "it is being copied" : made.problem();
+        }
+        // A copy must not be ahead of the WAL here, so the position is read after the file.
+        var state = source.ask(ANSWER, connection -> state(connection, original.name()));
+        var after = source.ask(ANSWER, ReplicationSlot::read)
+                .toOptional()
+                .map(all -> all.get(original.name()))
+                .flatMap(ReplicationSlot::confirmed);
+        var replayed = local.ask(ANSWER, SlotCopies::standby).toOptional().map(Standby::replayed);
+        if (!(state instanceof Sql.Answer.Value<byte[]>(var bytes))) {
+            return "its state cannot be read: " + state.problem();
+        }
+        if (original.confirmed().isEmpty()
+                || after.isEmpty()
+                || replayed.filter(at -> at.isAtLeast(after.get())).isEmpty()) {
+            return "this standby is behind its consumer";
+        }
+        fetched.put(original.name(), bytes);
+        return ledger.isDeferred(original.name())
+                ? "its copy is loaded at the next restart of this standby (matriarch restart)"
+                : "this standby is about to restart to load its copy";
+    }
+
+    /** Returns why that failed. */
+    private Optional<String> advance(ReplicationSlot copy, ReplicationSlot original, Lsn replayed) {
+        var target = original.position()
+                .map(at -> at.isAtLeast(replayed) ? replayed : at)
+                .filter(at -> copy.position().filter(now -> now.isAtLeast(at)).isEmpty());
+        if (target.isEmpty() || copy.active()) {
+            return Optional.empty();
+        }
+        var call = "pg_catalog.pg_replication_slot_advance(%s, '%s')"
+                .formatted(Quoting.literal(copy.name()), target.get());
+        // No session stays in a user's database, where it would be in the way of DROP DATABASE.
+        try (var inside = new Sql(() -> Sql.Target.inside(home, settings, copy.database()), ticker)) {
+            var answer = whileStandby(copy.isLogical() ? inside : local, ADVANCE, call);
+            if (answer instanceof Sql.Answer.Rejected<Boolean>(var state, var _) && UNUSABLE.contains(state)) {
+                drop(copy.name());
+            }
+            return answer.toOptional().isPresent()
+                    ? Optional.empty()
+                    : Optional.of("its copy cannot be advanced: " + answer.problem());
+        }
+    }
+
+    private void drop(String name) {
+        safeFrom.remove(name);
+        if (whileStandby(local, ANSWER, "pg_catalog.pg_drop_replication_slot(%s)".formatted(Quoting.literal(name)))
+                .toOptional()
+                .isPresent()) {
+            LOG.info("dropped this standby's copy of the replication slot {}", name);
+        }
+    }
+
+    /** The server may have been promoted since this round began, and then its slots are the originals. */
+    private static Sql.Answer<Boolean> whileStandby(Sql sql, Duration patience, String call) {
+        return sql.ask(patience, connection -> {
+            try (var statement = connection.createStatement()) {
+                return statement.execute("SELECT " + call + " WHERE pg_catalog.pg_is_in_recovery()");
+            }
+        });
+    }
+
+    private static byte[] state(Connection connection, String slot) throws SQLException {
+        try (var statement = connection.createStatement();
+                var row = statement.executeQuery("SELECT pg_read_binary_file(%s, 0, %d, false)"
+                        .formatted(Quoting.literal("pg_replslot/" + slot + "/state"), MOST_STATE_BYTES))) {
+            row.next();
+            return row.getBytes(1);
+        }
+    }
+
+    private static Standby standby(Connection connection) throws SQLException {
+        var slots = ReplicationSlot.read(connection);
+        try (var statement = connection.createStatement();
+                var row = statement.executeQuery("""
+                        SELECT coalesce(pg_last_wal_replay_lsn(), '0/0'),
+                               (SELECT min(substr(name, 9) COLLATE "C") FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
+                               pg_size_bytes(current_setting('wal_segment_size')),
+                               current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots),
+                               coalesce(current_setting('sync_replication_slots', true)::bool, false)""")) {
+            row.next();
+            var oldest = row.getString(2);
+            var oldestWal = new Lsn((Long.parseLong(oldest.substring(0, 8), 16) << 32)
+                    + Long.parseLong(oldest.substring(8), 16) * row.getLong(3));
+            return new Standby(slots, Lsn.parse(row.getString(1)), oldestWal, row.getInt(4), row.getBoolean(5));
+        }
+    }
+
+    @Override
+    public void close() {
+        source.close();
+        local.close();
+    }
+}

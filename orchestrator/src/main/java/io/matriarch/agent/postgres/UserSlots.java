@@ -1,0 +1,256 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.Configuration.StartAs;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Users' replication slots on this server: has {@link SlotCopies} do a round now and then, beside the agent's other work, says what to report, and
+ * loads fetched copies before a start.
+ */
+final class UserSlots implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UserSlots.class);
+
+    private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
+
+    /** Between the restarts of two standbys, so that commits in quorum mode go on. */
+    private static final Duration STAGGER = Duration.ofSeconds(4);
+
+    /** For another standby that does not stream. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration WARNING_LASTS = Duration.ofDays(1);
+    private static final int MOST_DOUBLINGS = 8;
+
+    private record Source(Upstream upstream, ServerSettings settings, SlotCopies copies) {}
+
+    private final Home home;
+    private final ServerFiles files;
+    private final Installation installation;
+    private final Ticker ticker;
+    private final SlotLedger ledger;
+
+    // All that follows is guarded by this.
+    private @Nullable Source source;
+    private boolean inRound;
+    private volatile @Nullable Thread roundThread;
+    private Deadline nextRound;
+    private SlotReport last = SlotReport.NONE;
+    private SortedMap<String, byte[]> fetched = new TreeMap<>();
+    private Optional<Long> fetchedSinceNanos = Optional.empty();
+    private int restartsInVain;
+    private SortedMap<String, String> unreadyAtPromotion = new TreeMap<>();
+    private Deadline warnUntil;
+
+    UserSlots(Home home, ServerFiles files, Installation installation, Ticker ticker) {
+        this.home = home;
+        this.files = files;
+        this.installation = installation;
+        this.ticker = ticker;
+        ledger = new SlotLedger(home.directory().resolve("slots"), files);
+        nextRound = Deadline.in(Duration.ZERO, ticker);
+        warnUntil = nextRound;
+    }
+
+    /**
+     * The report of a running server with its users' slots in place of the names of all slots. Returns at once.
+     *
+     * @param acts whether a round may begin
+     */
+    PostgresReport complete(PostgresReport report, ServerSettings settings, boolean acts) {
+        return report.parameters()
+                .map(parameters -> report.with(parameters.with(slots(report, settings, acts))))
+                .orElse(report);
+    }
+
+    private synchronized SlotReport slots(PostgresReport report, ServerSettings settings, boolean acts) {
+        if (!settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow()) {
+            return SlotReport.NONE;
+        }
+        if (report.isWritable()) {
+            return ofPrimary(report.userSlots().ready().stream()
+                    .filter(name ->
+                            ReplicationSlot.isOfAUser(name, settings.instance().cluster()))
+                    .toList());
+        }
+        unreadyAtPromotion.clear();
+        var streams =
+                report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
+        if (acts && streams && !inRound && nextRound.hasPassed()) {
+            inRound = true;
+            roundThread = Thread.startVirtualThread(() -> round(settings));
+        }
+        return last;
+    }
+
+    private SlotReport ofPrimary(List<String> names) {
+        if (!last.unready().isEmpty()) {
+            unreadyAtPromotion = new TreeMap<>();
+            last.unready()
+                    .forEach((name, why) -> unreadyAtPromotion.put(
+                            name,
+                            (names.contains(name)
+                                            ? "replication slot %s was not ready when this server was promoted (%s); its consumer may fail"
+                                            : "replication slot %s was lost when this server was promoted (%s); its consumer has to begin anew")
+                                    .formatted(name, why)));
+            unreadyAtPromotion.values().forEach(LOG::warn);
+            warnUntil = Deadline.in(WARNING_LASTS, ticker);
+        }
+        forget();
+        try {
+            ledger.add(names);
+            ledger.retain(names);
+        } catch (IOException e) {
+            LOG.debug("the names of the replication slots cannot be recorded: {}", e.toString());
+        }
+        return new SlotReport(
+                names,
+                new TreeMap<>(),
+                warnUntil.hasPassed() ? List.of() : List.copyOf(unreadyAtPromotion.values()),
+                false);
+    }
+
+    private void round(ServerSettings settings) {
+        Source used = null;
+        try {
+            // The slots of a standby cluster's upstream are another cluster's.
+            if (installation.configuredRole() instanceof StartAs.Standby(var upstream, var _)
+                    && settings.isMember(upstream)) {
+                var from = sourceFor(upstream, settings);
+                used = from;
+                from.copies().round(keepsCopies(settings)).ifPresent(round -> took(from, round));
+            }
+        } catch (IOException e) {
+            LOG.warn("replication slots cannot be copied: {}", e.toString());
+        } finally {
+            ended(used);
+        }
+    }
+
+    private synchronized Source sourceFor(Upstream upstream, ServerSettings settings) {
+        var current = source;
+        if (current == null
+                || !current.upstream().equals(upstream)
+                || !current.settings().equals(settings)) {
+            if (current != null) {
+                current.copies().close();
+            }
+            current = new Source(upstream, settings, new SlotCopies(home, settings, upstream, ledger, ticker));
+            source = current;
+        }
+        return current;
+    }
+
+    /** Who may be promoted does, and who passes WAL on to another. */
+    private static boolean keepsCopies(ServerSettings settings) {
+        return settings.delay().isEmpty()
+                && settings.members().stream()
+                        .anyMatch(member -> member.instance().equals(settings.instance())
+                                ? member.mayLead() && !member.patroni().nofailover()
+                                : member.patroni()
+                                        .replicatefrom()
+                                        .filter(settings.instance()::equals)
+                                        .isPresent());
+    }
+
+    private synchronized void took(Source from, SlotCopies.Round round) {
+        if (!from.equals(source)) {
+            return;
+        }
+        fetched = round.fetched();
+        var now = ticker.nanos();
+        var loads = fetched.keySet().stream().anyMatch(name -> !ledger.isDeferred(name));
+        if (round.report().unready().isEmpty()) {
+            restartsInVain = 0;
+            fetchedSinceNanos = Optional.empty();
+        } else if (loads) {
+            fetchedSinceNanos = Optional.of(fetchedSinceNanos.orElse(now));
+        }
+        var waited = Duration.ofNanos(now - fetchedSinceNanos.orElse(now));
+        var turn = STAGGER.multipliedBy(rank(from) + (1L << Math.min(restartsInVain, MOST_DOUBLINGS)) - 1);
+        var restart = loads && waited.compareTo(round.othersStream() ? turn : turn.plus(LONGEST_WAIT)) >= 0;
+        last = new SlotReport(
+                round.report().ready(), round.report().unready(), round.report().warnings(), restart);
+    }
+
+    private static long rank(Source from) {
+        return from.settings().members().stream()
+                .map(Member::instance)
+                .filter(other -> other.seq() < from.settings().instance().seq()
+                        && !other.value().equals(from.upstream().instance()))
+                .count();
+    }
+
+    private synchronized void ended(@Nullable Source used) {
+        inRound = false;
+        nextRound = Deadline.in(BETWEEN_ROUNDS, ticker);
+        if (used != null && !used.equals(source)) {
+            used.copies().close();
+        }
+    }
+
+    /** The server is about to start; a standby gets the copies that were fetched. */
+    synchronized void beforeStart(boolean standby) throws IOException {
+        var states = standby ? fetched : new TreeMap<String, byte[]>();
+        restartsInVain += last.wantsRestart() ? 1 : 0;
+        forget();
+        ledger.serverStarts();
+        for (var state : states.entrySet()) {
+            var slot = home.data().resolve("pg_replslot").resolve(state.getKey());
+            // PostgreSQL deletes an unfinished directory of that name when it starts.
+            var unfinished = slot.resolveSibling(state.getKey() + ".tmp");
+            if (!Files.exists(slot)) {
+                files.deleteTree(unfinished);
+                files.directory(unfinished);
+                files.touch(unfinished.resolve("state"));
+                Files.write(unfinished.resolve("state"), state.getValue(), StandardOpenOption.SYNC);
+                ServerFiles.sync(unfinished);
+                files.rename(unfinished, slot);
+                LOG.info("loading a copy of the replication slot {}", state.getKey());
+            }
+        }
+    }
+
+    /** Nothing that was found out holds for the data directory any more. */
+    synchronized void forget() {
+        if (source != null && !inRound) {
+            source.copies().close();
+        }
+        source = null;
+        last = SlotReport.NONE;
+        fetched = new TreeMap<>();
+        fetchedSinceNanos = Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        var thread = roundThread;
+        if (thread != null) {
+            thread.interrupt();
+            try {
+                var _ = thread.join(BETWEEN_ROUNDS);
+            } catch (InterruptedException hurried) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        forget();
+    }
+}

@@ -1,0 +1,231 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.Herd.Animal;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real consumers across switchovers, crashes and rewinds. Where an agent would restart a standby, the test does. */
+class UserSlotsIT {
+
+    private static final List<String> SLOTS = List.of("changes", "subscriber", "wal");
+
+    private final List<Process> consumers = new ArrayList<>();
+
+    @AfterEach
+    void end() {
+        consumers.forEach(Process::destroyForcibly);
+    }
+
+    @Test
+    void consumersGoOnWithoutAGapOverFiveChangesOfPrimary(@TempDir Path out) throws IOException {
+        try (var herd = Herd.streaming(2);
+                var other = Herd.streaming(1)) {
+            var first = herd.member(1);
+            var hosts = "host=%s,%s port=%d user=replicator target_session_attrs=read-write"
+                    .formatted(
+                            first.settings().address(),
+                            herd.member(2).settings().address(),
+                            first.settings().cluster().port());
+            first.execute(
+                    "CREATE TABLE t (i int PRIMARY KEY)",
+                    "GRANT SELECT ON t TO replicator",
+                    "CREATE PUBLICATION everything FOR TABLE t",
+                    "SELECT pg_create_logical_replication_slot('changes', 'test_decoding')",
+                    "SELECT pg_create_physical_replication_slot('wal', true)");
+            var subscriber = other.member(1);
+            subscriber.execute(
+                    "CREATE TABLE t (i int PRIMARY KEY)",
+                    "CREATE SUBSCRIPTION subscriber CONNECTION %s PUBLICATION everything"
+                            .formatted(Quoting.literal(hosts + " dbname=postgres password="
+                                    + Quoting.connectionValue(Herd.REPLICATION_PASSWORD.value()))));
+            var changes = out.resolve("changes");
+            var wal = Files.createDirectory(out.resolve("wal"));
+            consume(
+                    out,
+                    "pg_recvlogical",
+                    "-d",
+                    hosts + " dbname=postgres",
+                    "-S",
+                    "changes",
+                    "--start",
+                    "-F",
+                    "1",
+                    "-s",
+                    "1",
+                    "-f",
+                    changes.toString());
+            consume(out, "pg_receivewal", "-d", hosts, "-S", "wal", "--synchronous", "-D", wal.toString());
+
+            var leader = 1;
+            for (var round = 1; round <= 6; round++) {
+                var primary = herd.member(leader);
+                primary.execute("INSERT INTO t VALUES (%d)".formatted(2 * round - 1));
+                var segment = primary.query("SELECT pg_walfile_name(pg_switch_wal())");
+                var all = IntStream.range(1, 2 * round).boxed().toList();
+                Eventually.asserting(Herd.LIMIT, () -> {
+                    assertThat(changes)
+                            .content()
+                            .contains(all.stream()
+                                    .map(i -> "i[integer]:" + i + "\n")
+                                    .toList());
+                    assertThat(subscriber.query("SELECT count(*) FROM t")).isEqualTo(String.valueOf(all.size()));
+                    assertThat(wal.resolve(segment)).exists();
+                });
+                if (round < 6) {
+                    awaitCopies(primary, herd.member(3 - leader), SLOTS);
+                    // Written just before, so that consumers may get it from either.
+                    primary.execute("INSERT INTO t VALUES (%d)".formatted(2 * round));
+                    changePrimary(herd, leader, round % 2 == 0);
+                    leader = 3 - leader;
+                }
+            }
+            try (var segments = Files.list(wal)) {
+                var numbers = segments.map(file -> file.getFileName().toString())
+                        .filter(name -> name.length() == 24)
+                        .map(name -> Long.parseLong(name.substring(16), 16))
+                        .sorted()
+                        .toList();
+                assertThat(numbers)
+                        .isEqualTo(LongStream.rangeClosed(numbers.getFirst(), numbers.getLast())
+                                .boxed()
+                                .toList());
+            }
+
+            var primary = herd.member(leader);
+            var standby = herd.member(3 - leader);
+            awaitCopies(primary, standby, SLOTS);
+            standby.execute("SELECT pg_create_physical_replication_slot('own', true)");
+            end();
+            subscriber.execute("DROP SUBSCRIPTION subscriber");
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> primary.execute(
+                            "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name IN ('changes', 'wal')"));
+            Eventually.asserting(Herd.LIMIT, () -> {
+                assertThat(standby.report().userSlots().warnings())
+                        .singleElement()
+                        .asString()
+                        .contains("own is only on this standby");
+                assertThat(
+                                standby.query(
+                                        "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots WHERE restart_lsn IS NOT NULL"))
+                        .isEqualTo("own");
+                assertThat(primary.query("SELECT count(catalog_xmin) FROM pg_replication_slots"))
+                        .isEqualTo("0");
+            });
+        }
+    }
+
+    @Test
+    void anUpgradeRestartsNoStandbyAndASlotThatIsLostIsNamed() throws IOException {
+        try (var herd = Herd.streaming(2)) {
+            var primary = herd.member(1);
+            herd.member(2).server().close();
+            primary.execute("SELECT pg_create_logical_replication_slot('changes', 'test_decoding')");
+            Files.delete(herd.member(2).home().directory().resolve("slots"));
+            try (var upgraded = herd.member(2).afterAgentRestart()) {
+                Eventually.asserting(
+                        Herd.LIMIT,
+                        () -> assertThat(upgraded.observe(Herd.LOOK).userSlots().sentences())
+                                .singleElement()
+                                .asString()
+                                .contains(SlotReport.NOT_READY, "at the next restart"));
+                var slots = upgraded.observe(Herd.LOOK).userSlots();
+                assertThat(slots.wantsRestart()).isFalse();
+                assertThat(slots.lacking(primary.report().userSlots()))
+                        .singleElement()
+                        .asString()
+                        .contains("changes");
+
+                Herd.assertDone(primary.server().kill());
+                Herd.assertDone(upgraded.promote(Herd.LIMIT));
+                assertThat(upgraded.observe(Herd.LOOK).userSlots().warnings())
+                        .singleElement()
+                        .asString()
+                        .contains("changes was lost");
+                assertThat(herd.member(2)
+                                .query("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'changes'"))
+                        .isEqualTo("0");
+            }
+        }
+    }
+
+    private static void awaitCopies(Animal primary, Animal standby, List<String> names) {
+        Eventually.asserting(Herd.LIMIT, () -> {
+            var slots = standby.report().userSlots();
+            if (slots.wantsRestart()) {
+                Herd.assertDone(standby.server().stop(Herd.LIMIT));
+                Herd.assertDone(standby.server().startStandby(primary.asUpstream()));
+            }
+            assertThat(slots.ready()).as("%s", slots).isEqualTo(names);
+            assertThat(primary.report().userSlots().ready()).isEqualTo(names);
+        });
+    }
+
+    private static void changePrimary(Herd herd, int leader, boolean crash) {
+        var old = herd.member(leader);
+        var next = herd.member(3 - leader);
+        if (crash) {
+            herd.awaitStreaming(3 - leader, leader);
+            Herd.assertDone(old.server().kill());
+            Herd.assertDone(next.server().detach());
+            diverge(old);
+        } else {
+            Herd.assertDone(
+                    old.server().stop(Herd.LIMIT, Optional.of(next.settings().instance())));
+        }
+        Herd.assertDone(next.server().promote(Herd.LIMIT));
+        Herd.assertDone(next.server().converge());
+        Herd.assertDone(next.server().checkpoint(false));
+        assertThat(next.report().userSlots()).isEqualTo(SlotReport.of(SLOTS));
+        assertThat(old.server().fitFor(next.asUpstream()))
+                .isInstanceOf(crash ? Fit.Diverged.class : Fit.CanStream.class);
+        Herd.assertDone(old.server().rewindTo(next.asUpstream()));
+        Herd.assertDone(old.server().startStandby(next.asUpstream()));
+        herd.awaitStreaming(leader, 3 - leader);
+        Herd.assertDone(old.server().converge());
+    }
+
+    /** Crash recovery writes a checkpoint that neither the standby nor a consumer gets, which makes a rewind necessary. */
+    private static void diverge(Animal stopped) {
+        var words = List.of(
+                programs().of("postgres").toString(),
+                "--single",
+                "-D",
+                stopped.home().data().toString(),
+                "postgres");
+        assertThat(new Commands(Herd.account(), stopped.home().directory()).run(words, Herd.LIMIT))
+                .isInstanceOfSatisfying(
+                        Commands.Ran.Exited.class,
+                        exited -> assertThat(exited.code()).as(exited.errors()).isZero());
+    }
+
+    private static Programs programs() {
+        return ((Programs.Search.Found) Programs.find(Herd.PROGRAMS, Optional.empty())).programs();
+    }
+
+    private void consume(Path out, String program, String... arguments) throws IOException {
+
+        var command = new ArrayList<>(List.of(programs().of(program).toString()));
+        command.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(out.resolve(program + ".log").toFile());
+        builder.environment().put("PGPASSWORD", Herd.REPLICATION_PASSWORD.value());
+        consumers.add(builder.start());
+    }
+}
