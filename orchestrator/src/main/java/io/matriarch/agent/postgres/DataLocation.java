@@ -1,14 +1,13 @@
 package io.matriarch.agent.postgres;
 
-import java.nio.charset.StandardCharsets;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.Optional;
 
 /**

@@ -138,7 +138,11 @@ class StorageIT {
 
     @Test
     void tablespacesAreRestoredBesideThoseInUse() throws Exception {
-        var mounted = mount("mounted", "--bind", "-orw", Files.createDirectory(root.resolve("bound")).toString());
+        var mounted = mount(
+                "mounted",
+                "--bind",
+                "-orw",
+                Files.createDirectory(root.resolve("bound")).toString());
         var plain = root.resolve("plain");
         files.directory(plain);
         try (var herd = withBackups(2)) {

@@ -34,6 +34,7 @@ public record ParameterChange(List<String> names) {
             "io_method",
             "jit_provider",
             "listen_addresses",
+            "logging_collector",
             "max_active_replication_origins",
             "max_connections",
             "max_files_per_process",
