@@ -39,7 +39,7 @@ Needs root and about 32 GiB of free disk space. Exit status: 0 passed, 1 failed,
 docs/soak.md has the details."""
 EXAMPLES = """\
 examples:
-  ./dev soak                                              everything, in about 90 minutes
+  ./dev soak                                              everything, in about 2 hours
   ./dev soak --mode quorum --minutes 2 --faults 2 --scale 5     a first try, in about 6 minutes
   ./dev soak --mode async --minutes 0 --faults 3 --kinds cut,hung
   ./dev soak --seed 7 --product old.jar --fail-fast
