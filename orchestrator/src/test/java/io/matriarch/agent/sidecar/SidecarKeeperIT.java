@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
@@ -77,6 +78,7 @@ class SidecarKeeperIT {
     private volatile CountDownLatch answering = new CountDownLatch(0);
 
     private final AtomicReference<List<String>> troubles = new AtomicReference<>(List.of());
+    private final AtomicReference<List<String>> advice = new AtomicReference<>(List.of());
     private final List<Member> members = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
     private SidecarKeeper keeper;
@@ -132,7 +134,14 @@ class SidecarKeeperIT {
 
     private SidecarKeeper keeper() {
         var all = new Troubles();
-        all.begin(troubles::set);
+        all.begin(entries -> {
+            troubles.set(entries.stream()
+                    .filter(entry -> !entry.startsWith(AgentReport.ADVICE))
+                    .toList());
+            advice.set(entries.stream()
+                    .filter(entry -> entry.startsWith(AgentReport.ADVICE))
+                    .toList());
+        });
         return new SidecarKeeper(directory, ACCOUNT, new Waiting(Ticker.system(), Pause.real()), all);
     }
 
@@ -379,6 +388,7 @@ class SidecarKeeperIT {
                 () -> assertThat(List.of("127.7.5.11", VIRTUAL_ADDRESS))
                         .allMatch(address -> isListenedTo(address, POOLER)));
         assertThat(isListenedTo("127.0.0.1", POOLER)).isFalse();
+        assertThat(advice.get()).allSatisfy(entry -> assertThat(entry).contains("PgBouncer 1.21 or newer"));
 
         keeper.consider(situation(around.withListen(Optional.of(new ListenSpec(List.of("0.0.0.0"))))));
         asserting(FOLLOWS, () -> assertThat(isListenedTo("127.0.0.1", POOLER)).isTrue());
