@@ -201,6 +201,58 @@ class StorageIT {
     }
 
     @Test
+    void aRewindUndoesChangesInATablespaceOnAMountPoint() throws Exception {
+        var first = volume("space1");
+        var second = volume("space2");
+        try (var herd = Herd.of(2)) {
+            var one = herd.member(1);
+            var two = herd.member(2);
+            herd.bootstrap(1);
+            one.execute(
+                    "CREATE TABLESPACE space LOCATION '%s'".formatted(first),
+                    "CREATE TABLE t TABLESPACE space AS SELECT 1 AS i");
+
+            // The members share a file system, so the standby's copy of the tablespace needs another path.
+            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            files.directory(two.home().directory());
+            copy(one.home().data(), two.home().data());
+            copy(first, second);
+            var link = entries(two.home().data().resolve("pg_tblspc")).getFirst();
+            Files.delete(link);
+            Files.createSymbolicLink(link, second);
+            Herd.assertDone(one.server().startPrimary());
+            Herd.awaitState(one, ServerState.RUNNING);
+            Herd.assertDone(two.server().startStandby(one.asUpstream()));
+            herd.awaitStreaming(2, 1);
+
+            Herd.assertDone(two.server().detach());
+            Herd.assertDone(two.server().promote(Herd.LIMIT));
+            Herd.assertDone(two.server().converge());
+            two.execute("INSERT INTO t VALUES (2)");
+            Herd.assertDone(two.server().checkpoint(false));
+            one.execute("INSERT INTO t VALUES (4)", "CREATE TABLE diverged TABLESPACE space AS SELECT 1");
+            var diverged = one.home().data().resolve(one.query("SELECT pg_relation_filepath('diverged')"));
+            assertThat(diverged).exists();
+            Herd.assertDone(one.server().kill());
+
+            Herd.assertDone(one.server().rewindTo(two.asUpstream()));
+            Herd.assertDone(one.server().startStandby(two.asUpstream()));
+            herd.awaitStreaming(1, 2);
+            assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
+            assertThat(diverged).doesNotExist();
+            assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
+        }
+    }
+
+    private static void copy(Path from, Path to) throws Exception {
+        assertThat(new ProcessBuilder("cp", "-aT", from.toString(), to.toString())
+                        .inheritIO()
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    @Test
     void anInstanceKeepsItsDataAndTakesNobodyElses() throws IOException {
         try (var herd = Herd.of(2)) {
             var usual = herd.member(1).home();
