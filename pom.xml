@@ -20,12 +20,16 @@
     </license>
   </licenses>
 
-  <!-- Dependencies point one way: protocol <- persistence <- orchestrator <- simulator. -->
+  <!-- A module depends only on modules above it. -->
   <modules>
     <module>protocol</module>
+    <module>core</module>
+    <module>etcd</module>
     <module>persistence</module>
+    <module>agent</module>
     <module>orchestrator</module>
     <module>simulator</module>
+    <module>app</module>
   </modules>
 
   <properties>
@@ -147,12 +151,32 @@
       </dependency>
       <dependency>
         <groupId>io.matriarch</groupId>
+        <artifactId>core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.matriarch</groupId>
+        <artifactId>etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.matriarch</groupId>
         <artifactId>persistence</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.matriarch</groupId>
+        <artifactId>agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.matriarch</groupId>
         <artifactId>orchestrator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.matriarch</groupId>
+        <artifactId>simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -11,11 +11,7 @@
   </parent>
 
   <artifactId>simulator</artifactId>
-  <description>Virtual world, faults, invariants, reports, and the live chaos lab. Top of the chain: builds the product's jar.</description>
-
-  <properties>
-    <matriarch.jar>${project.basedir}/target/matriarch.jar</matriarch.jar>
-  </properties>
+  <description>Virtual world, faults, invariants, reports, and the live chaos lab.</description>
 
   <dependencies>
     <dependency>
@@ -32,143 +28,19 @@
   <build>
     <plugins>
       <plugin>
+        <!-- For the other modules' tests: made-up trials. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>matriarch.jar</id>
-            <phase>package</phase>
+            <id>tests</id>
             <goals>
-              <goal>shade</goal>
+              <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <outputFile>${matriarch.jar}.new</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/*.EC</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/io.netty.versions.properties</exclude>
-                    <exclude>google/protobuf/*.proto</exclude>
-                    <exclude>**/module-info.class</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- The same licences lie in Jackson 2's. -->
-                  <artifact>tools.jackson.core:jackson-core</artifact>
-                  <excludes>
-                    <exclude>META-INF/*-LICENSE</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>reference.conf</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>version.conf</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.matriarch.cli.Main</mainClass>
-                  <manifestEntries>
-                    <Implementation-Title>Matriarch</Implementation-Title>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Implementation-Commit>${git.commit}</Implementation-Commit>
-                    <Multi-Release>true</Multi-Release>
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    <Add-Opens>java.base/java.lang</Add-Opens>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
-            </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Before the jar is shaded. No git, or no repository: "unknown". -->
-            <id>commit</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="sh" dir="${project.basedir}" outputproperty="git.described" failifexecutionfails="false">
-                  <arg value="-c"/>
-                  <arg value="git describe --always --dirty --abbrev=12 --exclude='*' 2>/dev/null || echo unknown"/>
-                </exec>
-                <condition property="git.commit" value="${git.described}" else="unknown">
-                  <matches string="${git.described}" pattern="^[0-9a-f]{12,40}(-dirty)?$"/>
-                </condition>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- A rename, not an overwrite: a running Matriarch keeps the jar it was started from. The time is the
-                 start of the build, so that a source edited during the build still counts as newer. -->
-            <id>put-the-jar-in-place</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <touch file="${matriarch.jar}.new" datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssXXX"/>
-                <move file="${matriarch.jar}.new" tofile="${matriarch.jar}" force="true" overwrite="true" preservelastmodified="true"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- A laboratory that a test builds puts the jar it runs from on its hosts. -->
-          <classesDirectory>${matriarch.jar}</classesDirectory>
-        </configuration>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Tests share the walls; a build without tests (the launcher's) has no such jar. -->
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.matriarch</groupId>
-          <artifactId>protocol</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 
 </project>

@@ -213,7 +213,7 @@ final class AgentProcesses implements AutoCloseable {
                     "--sun-misc-unsafe-memory-access=allow",
                     // What an operator would read, not what tests do.
                     "-Dlogback.configurationFile="
-                            + Path.of("target/classes/logback.xml").toAbsolutePath(),
+                            + Path.of("src/main/resources/logback.xml").toAbsolutePath(),
                     "-cp",
                     System.getProperty("java.class.path"),
                     "io.matriarch.cli.Main",
