@@ -618,6 +618,10 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
+            <excludes>
+              <!-- Too long for every change: ./dev system runs them. -->
+              <exclude>**/*SystemIT.java</exclude>
+            </excludes>
           </configuration>
           <executions>
             <execution>
