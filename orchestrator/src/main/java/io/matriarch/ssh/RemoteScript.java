@@ -25,7 +25,7 @@ enum RemoteScript {
         return text;
     }
 
-    private static String read(String file) {
+    static String read(String file) {
         try (var in = RemoteScript.class.getResourceAsStream(file)) {
             if (in == null) {
                 throw new IllegalStateException("the script " + file + " is missing in the jar");
