@@ -92,7 +92,7 @@ class Hosts(Lab):
             done = run(command, self.environment, 60)
             return done.stdout.partition("\n")[0] if done.returncode == 0 else "unknown"
 
-        jar = self.home / "simulator" / "target" / "matriarch.jar"
+        jar = self.home / "app" / "target" / "matriarch.jar"
         versions = {
             "Matriarch": first_line(str(self.home / "matriarch"), "--version"),
             "jar_sha256": hashlib.sha256(jar.read_bytes()).hexdigest(),

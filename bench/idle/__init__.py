@@ -1,0 +1,1 @@
+"""Memory and CPU of the HA software on an idle cluster."""
