@@ -15,6 +15,7 @@
 
   <properties>
     <matriarch.jar>${project.basedir}/target/matriarch.jar</matriarch.jar>
+    <shipped>${project.basedir}/../agent/${matriarch.build}/shipped</shipped>
   </properties>
 
   <dependencies>
@@ -52,25 +53,7 @@
             </goals>
             <configuration>
               <outputFile>${matriarch.jar}.new</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/*.EC</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/io.netty.versions.properties</exclude>
-                    <exclude>google/protobuf/*.proto</exclude>
-                    <exclude>**/module-info.class</exclude>
-                  </excludes>
-                </filter>
+              <filters combine.children="append">
                 <filter>
                   <!-- The same licences lie in Jackson 2's. -->
                   <artifact>tools.jackson.core:jackson-core</artifact>
@@ -79,17 +62,24 @@
                   </excludes>
                 </filter>
               </filters>
-              <transformers>
+              <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>reference.conf</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>version.conf</resource>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/matriarch/server/shipped/agent.jar</resource>
+                  <file>${shipped}/agent.jar</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/matriarch/server/shipped/runtime.tar.gz</resource>
+                  <file>${shipped}/runtime.tar.gz</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/matriarch/server/shipped/architecture</resource>
+                  <file>${shipped}/architecture</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.matriarch.cli.Main</mainClass>

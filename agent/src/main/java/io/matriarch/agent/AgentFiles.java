@@ -134,6 +134,12 @@ public final class AgentFiles implements AutoCloseable {
         forceDirectory();
     }
 
+    /** The systemd unit does nothing without {@code service.sh}, which the orchestrator writes whenever it starts an agent. */
+    void disableStartAtBoot() throws IOException {
+        Files.deleteIfExists(directory.resolve("service.sh"));
+        forceDirectory();
+    }
+
     /** Where the control socket shall be; tells those who look for it when that is not the usual place. */
     Path socket() throws IOException {
         var usual = directory.resolve("agent.sock");

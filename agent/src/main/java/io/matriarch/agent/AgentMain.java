@@ -22,6 +22,7 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Carriers;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.TimeZone;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -62,6 +64,20 @@ public final class AgentMain {
     private static final int BUILD_DIGITS = 16;
 
     private AgentMain() {}
+
+    /** The entry point of the agent's own jar, with the arguments of {@code matriarch agent}. */
+    public static void main(String[] arguments) {
+        Carriers.provide();
+        var isStart = arguments.length >= 3 && arguments[0].equals("agent") && arguments[1].equals("--config");
+        if (isStart && arguments.length == 3) {
+            System.exit(run(Path.of(arguments[2])));
+        }
+        if (isStart && arguments.length == 5 && arguments[3].equals("--replace") && arguments[4].matches("\\d{1,10}")) {
+            System.exit(replace(Path.of(arguments[2]), Long.parseLong(arguments[4])));
+        }
+        System.err.println("usage: agent --config FILE [--replace PID]");
+        System.exit(BAD_CONFIGURATION);
+    }
 
     /**
      * Runs an agent until it ends.
@@ -177,10 +193,16 @@ public final class AgentMain {
                     build(),
                     ticker,
                     InstantSource.system());
+            var signalled = new AtomicBoolean();
             var end = process.run(stop -> Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                signalled.set(true);
                 stop.run();
                 await(gone);
             })));
+            if (end == AgentLoop.End.RETIRED && !signalled.get()) {
+                // The instance has left its cluster.
+                files.disableStartAtBoot();
+            }
             return switch (end) {
                 case RETIRED -> DONE;
                 case BROKEN -> BROKEN;

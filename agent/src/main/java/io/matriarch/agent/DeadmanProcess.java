@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.runtime.Ticker;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How the deadman of one instance is started and ended.
@@ -37,6 +40,9 @@ record DeadmanProcess(Path socket, Path data, Path agent) {
             "-XX:ReservedCodeCacheSize=3m",
             "-XX:-UsePerfData",
             "-XX:+DisableAttachMechanism",
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=0",
             "-Xshare:auto");
 
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(2);
@@ -65,11 +71,17 @@ record DeadmanProcess(Path socket, Path data, Path agent) {
         builder.start();
     }
 
-    /** The jar that this agent runs from; it needs nothing else. */
+    /** The jar that this agent runs from, or the two modules that the process needs. */
     private static String classes() {
+        return Stream.of(DeadmanMain.class, Ticker.class)
+                .map(DeadmanProcess::location)
+                .distinct()
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static String location(Class<?> type) {
         try {
-            return Path.of(DeadmanMain.class
-                            .getProtectionDomain()
+            return Path.of(type.getProtectionDomain()
                             .getCodeSource()
                             .getLocation()
                             .toURI())

@@ -216,7 +216,7 @@ final class AgentProcesses implements AutoCloseable {
                             + Path.of("src/main/resources/logback.xml").toAbsolutePath(),
                     "-cp",
                     System.getProperty("java.class.path"),
-                    "io.matriarch.cli.Main",
+                    AgentMain.class.getName(),
                     "agent",
                     "--config",
                     file.toString()));

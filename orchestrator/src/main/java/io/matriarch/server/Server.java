@@ -53,7 +53,9 @@ public final class Server {
 
     private static int run(MatriarchConfig config, PrintWriter err) {
         try {
-            var orchestrator = Orchestrator.start(settings(config, ProductJar.locate()));
+            var agent = ShippedAgent.extractTo(config.dataDirectory().resolve("agent"));
+            var orchestrator = Orchestrator.start(settings(config, agent));
+            agent.removeOtherBuilds();
             var stopped = new CountDownLatch(1);
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(
@@ -77,7 +79,7 @@ public final class Server {
         }
     }
 
-    static OrchestratorSettings settings(MatriarchConfig config, Path jar) {
+    static OrchestratorSettings settings(MatriarchConfig config, ShippedAgent agent) {
         var listen = config.http().listen();
         var remote = config.cluster().listen();
         return new OrchestratorSettings(
@@ -89,11 +91,12 @@ public final class Server {
                 ssh(config.ssh()),
                 new AgentInstallation(
                         config.node().baseDirectory(),
-                        jar,
+                        agent.jar(),
                         config.node().javaHome(),
                         config.postgres().binDirectory(),
                         etcd(config.etcd()),
-                        AGENT_START_PATIENCE),
+                        AGENT_START_PATIENCE,
+                        agent.runtime()),
                 config.monitoring().targetsDirectory(),
                 config.dns().hostsDirectory(),
                 remote.host(),

@@ -4,23 +4,24 @@ import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.ssh.SshSession.Opening;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** What is done on a node for its agent: each method is one script there. */
 final class AgentHost {
 
-    private static final int MEBIBYTE = 1 << 20;
-
-    /** A word on the progress each time so much more was sent. */
-    private static final long PROGRESS_STEP_BYTES = 16L * MEBIBYTE;
+    private static final String INSTALL_JAVA =
+            "; install openjdk-25-jre-headless or temurin-25-jre on the host, or set matriarch.node.java-home";
 
     private final SshSession session;
     private final SshSettings settings;
     private final AgentInstallation installation;
+    private final AgentBuild build;
     private final AgentJar jar;
     private final String home;
     private final Consumer<String> progress;
@@ -29,13 +30,14 @@ final class AgentHost {
             SshSession session,
             SshSettings settings,
             AgentInstallation installation,
-            AgentJar jar,
+            AgentBuild build,
             InstanceId instance,
             Consumer<String> progress) {
         this.session = session;
         this.settings = settings;
         this.installation = installation;
-        this.jar = jar;
+        this.build = build;
+        this.jar = build.jar();
         this.home = home(installation, instance);
         this.progress = progress;
     }
@@ -49,16 +51,22 @@ final class AgentHost {
      * What was found.
      *
      * @param javaHome a Java that is new enough
+     * @param architecture as {@code uname -m} names it
      * @param machine the running kernel's id: two nodes with the same one may share a file system
      * @param agent the agent that runs
      * @param socket where an agent listens
      */
-    record Survey(Optional<String> javaHome, String machine, Optional<RunningAgent> agent, String socket) {}
+    record Survey(
+            Optional<String> javaHome,
+            String architecture,
+            String machine,
+            Optional<RunningAgent> agent,
+            String socket) {}
 
     /**
      * An agent.
      *
-     * @param sameBuild whether it runs from the jar that we have
+     * @param sameBuild whether it runs from the jar that we have, and not from another shipped runtime
      * @param age since it was started, in whole seconds
      * @param stopped whether a signal has stopped it, so that it does not answer until it is continued
      * @param listens whether its control socket is there
@@ -67,7 +75,7 @@ final class AgentHost {
 
     /** Looks around, and makes the agent's directory. */
     Survey survey() throws SshFailure {
-        var answer = run(RemoteScript.SURVEY, List.of(installation.javaHome().orElse(""), jar.name()));
+        var answer = run(RemoteScript.SURVEY, List.of(installation.javaHome().orElse(""), jar.name(), runtimeName()));
         var agent = answer.value("agent")
                 .map(pid -> new RunningAgent(
                         Long.parseLong(pid),
@@ -76,27 +84,38 @@ final class AgentHost {
                                 0, answer.value("age").map(Long::parseLong).orElse(0L))),
                         answer.says("stopped"),
                         answer.says("listens")));
-        return new Survey(answer.value("java"), answer.value("machine").orElse(""), agent, socketIn(answer));
+        return new Survey(
+                answer.value("java"),
+                answer.value("architecture").orElse("unknown"),
+                answer.value("machine").orElse(""),
+                agent,
+                socketIn(answer));
     }
 
-    /** Sees to it that the jar is there and whole; uploads it when neither this instance nor one beside it has it. */
-    void ensureJar() throws SshFailure {
-        var uploaded = jar.name() + ".part";
-        var arguments = List.of(jar.name(), Long.toString(jar.bytes()), jar.sha256(), uploaded);
-        if (run(RemoteScript.JAR, arguments).value("jar").equals(Optional.of("present"))) {
-            return;
-        }
-        progress.accept("uploading the agent, " + mebibytes(jar.bytes()));
-        var told = new long[] {0};
-        session.upload(jar.file(), home + "/agent/" + uploaded, sent -> {
-            if (sent - told[0] >= PROGRESS_STEP_BYTES) {
-                told[0] = sent;
-                progress.accept("uploading the agent, %s of %s".formatted(mebibytes(sent), mebibytes(jar.bytes())));
+    /** Installs the jar and, where it is needed and runs, the shipped runtime; the result names the Java to use. */
+    Survey install(Survey survey) throws SshFailure {
+        var installer = new AgentInstaller(session, settings, home, progress);
+        var java = chooseJava(survey, installer);
+        installer.installJar(jar);
+        return new Survey(Optional.of(java), survey.architecture(), survey.machine(), survey.agent(), survey.socket());
+    }
+
+    private String chooseJava(Survey survey, AgentInstaller installer) throws SshFailure {
+        var runtime = build.runtime().filter(_ -> installation.javaHome().isEmpty());
+        var obstacle = "this build of Matriarch has no runtime to ship";
+        if (runtime.isPresent()) {
+            var shipped = runtime.get();
+            var failure = shipped.architecture().equals(survey.architecture())
+                    ? installer.installRuntime(shipped).map(why -> "the shipped runtime does not run: " + why)
+                    : Optional.of("the host is %s and the shipped runtime is for %s"
+                            .formatted(survey.architecture(), shipped.architecture()));
+            if (failure.isEmpty()) {
+                return home + "/agent/" + shipped.name();
             }
-        });
-        if (!run(RemoteScript.JAR, arguments).value("jar").equals(Optional.of("present"))) {
-            throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent's jar is not where it was uploaded to");
+            obstacle = failure.get();
         }
+        var why = noJava() + (installation.javaHome().isEmpty() ? ", and " + obstacle + INSTALL_JAVA : "");
+        return survey.javaHome().orElseThrow(() -> new SshFailure(Reach.AGENT_UNREACHABLE, why));
     }
 
     /** Starts the agent and waits until it listens; returns where. */
@@ -112,27 +131,39 @@ final class AgentHost {
     /** @param replaced a process id, or empty */
     private String start(Survey survey, AgentConfig config, String replaced) throws SshFailure {
         var java = survey.javaHome().orElseThrow(() -> new SshFailure(Reach.AGENT_UNREACHABLE, noJava()));
-        var written = session.feed(RemoteScript.CONFIG, List.of(home), AgentLines.file(config));
-        if (!written.succeeded()) {
-            throw new SshFailure(Reach.AGENT_UNREACHABLE, "no configuration for the agent: " + written.complaint());
-        }
+        var command = command(java);
+        store("config.json", AgentLines.file(config));
+        store("service.sh", serviceScript(command).getBytes(StandardCharsets.UTF_8));
         progress.accept("starting the agent");
         var arguments = new ArrayList<String>();
         arguments.add(jar.name());
+        arguments.add(runtimeName());
         arguments.add(tenths(installation.startPatience()));
         arguments.add(replaced);
-        arguments.addAll(command(java));
-        if (!replaced.isEmpty()) {
-            arguments.addAll(List.of("--replace", replaced));
-        }
+        arguments.addAll(command);
         var patience = installation.startPatience().plus(settings.callPatience());
         var answer = checked(session.run(RemoteScript.START, patience, withHome(arguments)));
         if (answer.says("died")) {
             throw new SshFailure(
                     Reach.AGENT_UNREACHABLE,
-                    "the agent ended at once; the end of %s/agent/agent.log: %s".formatted(home, answer.complaint()));
+                    "the agent exited while starting; the end of %s/agent/agent.log: %s"
+                            .formatted(home, answer.complaint()));
         }
         return socketIn(answer);
+    }
+
+    private void store(String name, byte[] content) throws SshFailure {
+        var written = session.feed(RemoteScript.CONFIG, List.of(home, name), content);
+        if (!written.succeeded()) {
+            throw new SshFailure(
+                    Reach.AGENT_UNREACHABLE, "cannot write %s/agent/%s: %s".formatted(home, name, written.complaint()));
+        }
+    }
+
+    /** What the unit of {@link AgentUnit} runs. Written on every host, so that a unit can be added later. */
+    private String serviceScript(List<String> command) {
+        var arguments = withHome(command).stream().map(SshSession::quoted).collect(Collectors.joining(" "));
+        return "action=${1:-}\nset -- " + arguments + "\n" + RemoteScript.SERVICE.text();
     }
 
     /** Kills the agent; PostgreSQL runs on. */
@@ -154,6 +185,7 @@ final class AgentHost {
                 "-Xint",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
+                "-XX:+UseCompactObjectHeaders",
                 "-cp",
                 home + "/agent/" + jar.name(),
                 "io.matriarch.agent.ControlRelay",
@@ -164,11 +196,17 @@ final class AgentHost {
     private List<String> command(String java) {
         return List.of(
                 java + "/bin/java",
+                "-Xms8m",
                 "-Xmx128m",
                 "-Xss512k",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xshare:auto",
+                "-XX:+UseCompactObjectHeaders",
+                // An archive that is not relocated stays a clean mapping: only the pages in use are resident.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:ArchiveRelocationMode=0",
+                "-XX:-UsePerfData",
                 "-XX:+ExitOnOutOfMemoryError",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
@@ -197,6 +235,10 @@ final class AgentHost {
         return all;
     }
 
+    private String runtimeName() {
+        return build.runtime().map(AgentBuild.RuntimeArchive::name).orElse("none");
+    }
+
     private String socketIn(Answer answer) {
         return answer.value("socket").orElse(home + "/agent/agent.sock");
     }
@@ -210,9 +252,5 @@ final class AgentHost {
 
     private static String tenths(Duration duration) {
         return Long.toString(duration.toMillis() / 100);
-    }
-
-    private static String mebibytes(long bytes) {
-        return "%.1f MiB".formatted((double) bytes / MEBIBYTE);
     }
 }

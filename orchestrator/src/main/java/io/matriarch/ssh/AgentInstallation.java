@@ -10,10 +10,11 @@ import java.util.Optional;
  *
  * @param baseDirectory everything of an instance lies under {@code <base>/<instance>}
  * @param jar the local file that holds the agent
- * @param javaHome where Java 25 or newer is on nodes; looked for when absent
+ * @param javaHome where Java 25 or newer is on nodes; when absent, {@code runtime} is used, or else a Java is looked for
  * @param binDirectory PostgreSQL's programs on nodes; found by the agent when absent
  * @param etcd which etcd agents keep their leases in
  * @param startPatience how long an agent may take from its start until it answers
+ * @param runtime the Java runtime that is shipped with the jar
  */
 public record AgentInstallation(
         String baseDirectory,
@@ -21,7 +22,27 @@ public record AgentInstallation(
         Optional<String> javaHome,
         Optional<String> binDirectory,
         EtcdChoice etcd,
-        Duration startPatience) {
+        Duration startPatience,
+        Optional<JavaRuntime> runtime) {
+
+    /**
+     * A trimmed Java runtime.
+     *
+     * @param archive a .tar.gz with {@code bin/java} and {@code SHA256SUMS}
+     * @param architecture as {@code uname -m} names it
+     */
+    public record JavaRuntime(Path archive, String architecture) {}
+
+    /** Without a shipped runtime. */
+    public AgentInstallation(
+            String baseDirectory,
+            Path jar,
+            Optional<String> javaHome,
+            Optional<String> binDirectory,
+            EtcdChoice etcd,
+            Duration startPatience) {
+        this(baseDirectory, jar, javaHome, binDirectory, etcd, startPatience, Optional.empty());
+    }
 
     /** With Java and PostgreSQL to be found on the nodes, and 30 s for an agent to start. */
     public static AgentInstallation of(String baseDirectory, Path jar, EtcdChoice etcd) {

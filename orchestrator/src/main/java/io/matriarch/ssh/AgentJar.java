@@ -27,7 +27,7 @@ record AgentJar(Path file, long bytes, String sha256) {
             return new AgentJar(
                     file, bytes, HexFormat.of().formatHex(in.getMessageDigest().digest()));
         } catch (IOException unreadable) {
-            throw new UncheckedIOException("the agent's jar " + file + " cannot be read", unreadable);
+            throw new UncheckedIOException(file + " cannot be read", unreadable);
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("every Java has SHA-256", impossible);
         }

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * adopts it.
  *
  * @param hello of this orchestrator, and no other
- * @param machines one lock for each, so that instances that share its file system share one upload
+ * @param locks by name: one for each machine, whose instances share one upload, and one for each cluster
  */
 record Attachment(
         SshSession session,
@@ -34,7 +34,7 @@ record Attachment(
         AgentInstallation installation,
         AgentConfigs configs,
         ToAgent.Hello hello,
-        Function<String, Lock> machines,
+        Function<String, Lock> locks,
         Executor threads,
         Ticker ticker,
         Consumer<String> progress) {
@@ -62,8 +62,7 @@ record Attachment(
     Attached attach(NodeProfile profile, Deadline stoppedAgent) throws SshFailure, InterruptedException {
         var survey = host.survey();
         if (survey.agent().isEmpty()) {
-            ensureJar(survey);
-            return start(survey, profile);
+            return start(install(survey), profile);
         }
         var running = survey.agent().get();
         return switch (greet(survey, running, stoppedAgent)) {
@@ -81,10 +80,7 @@ record Attachment(
                 var why = failure.why();
                 progress.accept("replacing the agent, process %d: %s".formatted(running.processId(), why));
                 host.endAgent();
-                if (!running.sameBuild()) {
-                    ensureJar(survey);
-                }
-                yield start(survey, profile);
+                yield start(running.sameBuild() ? survey : install(survey), profile);
             }
         };
     }
@@ -112,31 +108,35 @@ record Attachment(
     }
 
     /**
-     * Whatever takes long is done while the old one still works, and no two on a machine are replaced at a time: each has to be back before
-     * the lease of its server is over.
+     * Whatever takes long is done while the old one still works, and no two of a cluster or on a machine are replaced at a time: each has to
+     * be back before the lease of its server is over.
      */
     private Attached replace(RunningAgent old, Survey survey, NodeProfile profile)
             throws SshFailure, InterruptedException {
-        ensureJar(survey);
-        var lock = machines.apply(survey.machine());
-        lock.lockInterruptibly();
-        try {
-            return greetStarted(
-                    survey,
-                    host.replace(old, survey, configs.of(profile)),
-                    profile,
-                    welcome -> welcome.processId() != old.processId());
-
-        } finally {
-            lock.unlock();
-        }
+        var installed = install(survey);
+        Step<Attached> replacement = () -> greetStarted(
+                installed,
+                host.replace(old, installed, configs.of(profile)),
+                profile,
+                welcome -> welcome.processId() != old.processId());
+        return holding(
+                "cluster " + profile.instance().cluster().value(),
+                () -> holding("machine " + survey.machine(), replacement));
     }
 
-    private void ensureJar(Survey survey) throws SshFailure, InterruptedException {
-        var lock = machines.apply(survey.machine());
+    private Survey install(Survey survey) throws SshFailure, InterruptedException {
+        return holding("machine " + survey.machine(), () -> host.install(survey));
+    }
+
+    private interface Step<T> {
+        T run() throws SshFailure, InterruptedException;
+    }
+
+    private <T> T holding(String name, Step<T> step) throws SshFailure, InterruptedException {
+        var lock = locks.apply(name);
         lock.lockInterruptibly();
         try {
-            host.ensureJar();
+            return step.run();
         } finally {
             lock.unlock();
         }
@@ -220,10 +220,8 @@ record Attachment(
         if (session.openSocket(socket) instanceof Opening.Opened appeared) {
             return appeared;
         }
-        if (survey.agent().filter(running -> !running.sameBuild()).isPresent()) {
-            ensureJar(survey);
-        }
-        return host.openRelay(survey, socket);
+        var otherBuild = survey.agent().filter(running -> !running.sameBuild()).isPresent();
+        return host.openRelay(otherBuild ? install(survey) : survey, socket);
     }
 
     private Greeting converse(AgentChannel channel, Duration patience) throws SshFailure, InterruptedException {

@@ -3,12 +3,16 @@ package io.matriarch.ssh;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The scripts that run on nodes, sent over stdin: nothing has to be there but a POSIX shell and the usual tools. */
 enum RemoteScript {
     SURVEY("survey.sh"),
     JAR("jar.sh"),
-    START("start.sh"),
+    RUNTIME("runtime.sh"),
+    START("launch.sh", "start.sh"),
+    SERVICE("launch.sh", "service.sh"),
     END_AGENT("end-agent.sh"),
     FENCE("fence.sh");
 
@@ -17,8 +21,8 @@ enum RemoteScript {
 
     private final String text;
 
-    RemoteScript(String file) {
-        text = read("common.sh") + read(file);
+    RemoteScript(String... files) {
+        text = read("common.sh") + Stream.of(files).map(RemoteScript::read).collect(Collectors.joining());
     }
 
     String text() {

@@ -26,7 +26,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
 
     private final SshSettings settings;
     private final AgentInstallation installation;
-    private final AgentJar jar;
+    private final AgentBuild build;
     private final AgentConfigs configs;
     private final Ticker ticker;
     private final SshRoutes routes;
@@ -35,18 +35,18 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("ssh-", 0).factory());
 
-    /** By the id of the running kernel. Few machines, so none is ever removed. */
-    private final Map<String, Lock> machines = new ConcurrentHashMap<>();
+    /** One for each machine and each cluster. They are few, so none is ever removed. */
+    private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
     /**
-     * Reads the agent's jar once, for its hash.
+     * Reads the agent's jar and runtime once, for their hashes.
      *
      * @throws java.io.UncheckedIOException when it cannot be read
      */
     public SshConnector(SshSettings settings, AgentInstallation installation, SecretStore secrets, Ticker ticker) {
         this.settings = settings;
         this.installation = installation;
-        this.jar = AgentJar.of(installation.jar());
+        this.build = AgentBuild.of(installation);
         this.configs = new AgentConfigs(installation, secrets);
         this.ticker = ticker;
         this.routes = new SshRoutes(settings, threads);
@@ -104,7 +104,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     }
 
     Attachment attachment(SshSession session, NodeProfile profile, Consumer<String> progress) {
-        var host = new AgentHost(session, settings, installation, jar, profile.instance(), progress);
+        var host = new AgentHost(session, settings, installation, build, profile.instance(), progress);
         return new Attachment(
                 session,
                 host,
@@ -112,7 +112,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
                 installation,
                 configs,
                 hello,
-                machine -> machines.computeIfAbsent(machine, _ -> new ReentrantLock()),
+                name -> locks.computeIfAbsent(name, _ -> new ReentrantLock()),
                 threads,
                 ticker,
                 progress);

@@ -1,3 +1,3 @@
-# Takes the configuration from stdin, so that no secret is ever an argument. Run with the directory of the instance as $1.
+# Stores stdin as a file, so that no secret is ever an argument. Arguments: the directory of the instance, the file's name.
 umask 077
-cat >"$1/agent/config.json.new" && mv -f "$1/agent/config.json.new" "$1/agent/config.json"
+cat >"$1/agent/$2.new" && mv -f "$1/agent/$2.new" "$1/agent/$2"

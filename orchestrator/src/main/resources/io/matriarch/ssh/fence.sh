@@ -32,7 +32,8 @@ tries=100
 looks=0
 # Two empty looks in a row: a process may have been born behind the first one's back.
 while [ "$looks" -lt 2 ]; do
-    left=$(postgres)
+    # systemd starts a killed agent again.
+    left=$(agents && postgres)
     if [ -z "$left" ]; then
         looks=$((looks + 1))
         continue

@@ -13,6 +13,7 @@ whole() {
 
 if [ -f "$uploaded" ]; then
     if whole "$uploaded"; then
+        sync "$uploaded"
         mv -f "$uploaded" "$jar" || exit 1
     else
         rm -f "$uploaded"

@@ -1,10 +1,44 @@
-# Starts the agent and waits for its socket. Arguments: the name of the jar, tenths of a second to wait, the process id of
-# the agent that the new one replaces or nothing, then the command.
-# Answers "started PID" and then "ready", or "died" or "late", or only "running PID" when somebody else was faster.
+# Starts the agent and waits for its socket. Arguments: the names of the jar and the shipped runtime, tenths of a second to wait,
+# the process id of the agent that the new one replaces or nothing, then the command.
+# Answers "ready", "died" or "late", or "running PID" when another orchestrator was faster.
 jar=$1
-tenths=$2
-replaced=$3
-shift 3
+runtime=$2
+tenths=$3
+replaced=$4
+shift 4
+unit=matriarch-agent@${home##*/}.service
+systemctl=/usr/bin/systemctl
+
+# Whether systemd has an enabled unit for this very directory, and this user may start it.
+has_unit() {
+    [ -d /run/systemd/system ] &&
+        $systemctl is-enabled --quiet "$unit" 2>/dev/null &&
+        [ "$($systemctl show --property=WorkingDirectory --value "$unit")" -ef "$home" ] &&
+        sudo -n -l $systemctl start "$unit" >/dev/null 2>&1
+}
+
+start_unit() {
+    verb=start
+    [ -z "$replaced" ] || verb=reload-or-restart
+    if sudo -n $systemctl $verb "$unit" </dev/null 9>&-; then outcome=ready; else outcome=died; fi
+}
+
+is_in_use() {
+    for process in /proc/[0-9]*; do
+        if [ "$process/exe" -ef "$1" ]; then return 0; fi
+    done
+    return 1
+}
+
+# The watchdog process of an earlier agent may still use its runtime.
+remove_other_builds() {
+    for old in "$agent"/matriarch-*; do
+        case $old in "$agent/${jar%.jar}".*) ;; *) rm -f "$old" ;; esac
+    done
+    for old in "$agent"/runtime-*; do
+        [ "$old" = "$agent/$runtime" ] || is_in_use "$old/bin/java" || rm -rf "$old"
+    done
+}
 
 # Two orchestrators may both think that they have to. The agent does not get the lock, or it would hold it while it lives.
 exec 9>"$agent/start.lock"
@@ -16,33 +50,18 @@ for pid in $(agents); do
     exit 0
 done
 
-if [ "$(stat -c %s "$agent/agent.log" 2>/dev/null || echo 0)" -gt 10000000 ]; then
-    mv -f "$agent/agent.log" "$agent/agent.log.1"
+if has_unit; then
+    start_unit
+else
+    launch "$replaced" "$@"
+    exec 9>&-
+    await_agent "$tenths"
 fi
-[ -n "$replaced" ] || rm -f "$agent/agent.sock" "$agent/socket-path"
-cd "$home" || exit 1
-setsid "$@" </dev/null >>"$agent/agent.log" 2>&1 9>&- &
-pid=$!
-[ -n "$replaced" ] || echo "$pid" >"$agent/agent.pid"
-exec 9>&-
-echo "started $pid"
-while [ "$tenths" -gt 0 ]; do
-    tenths=$((tenths - 1))
-    holder=
-    { read -r holder <"$agent/agent.pid"; } 2>/dev/null
-    if [ "$holder" = "$pid" ] && { [ -S "$agent/agent.sock" ] || [ -s "$agent/socket-path" ]; }; then
-        for old in "$agent"/matriarch-*; do
-            case $old in "$agent/${jar%.jar}".*) ;; *) rm -f "$old" ;; esac
-        done
-        echo "ready"
+echo "$outcome"
+case $outcome in
+    ready)
+        remove_other_builds
         tell_socket
-        exit 0
-    fi
-    if ! kill -0 "$pid" 2>/dev/null; then
-        echo "died"
-        tail -n 5 "$agent/agent.log" | cut -c 1-400 >&2
-        exit 0
-    fi
-    sleep 0.1
-done
-echo "late"
+        ;;
+    died) tail -n 5 "$agent/agent.log" | cut -c 1-400 >&2 ;;
+esac

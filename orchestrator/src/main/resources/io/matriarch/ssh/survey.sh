@@ -1,6 +1,7 @@
-# What is there? Arguments: the configured home of Java, or nothing; the name of the jar.
+# What is there? Arguments: the configured home of Java, or nothing; the name of the jar; the name of the shipped runtime.
 configured=$1
 jar=$agent/$2
+runtime=$agent/$3
 
 is_java() {
     [ -x "$1/bin/java" ] || return 1
@@ -28,11 +29,16 @@ find_java() {
 
 mkdir -p "$agent" || exit 1
 chmod 700 "$agent" || exit 1
-find_java
+echo "architecture $(uname -m)"
 echo "machine $(cat /proc/sys/kernel/random/boot_id)"
 for pid in $(agents); do
     echo "agent $pid"
     case $(tr '\0' ' ' <"/proc/$pid/cmdline") in
+        "$runtime/bin/java "*"$jar "*)
+            echo "build same"
+            [ -n "$configured" ] || echo "java $runtime"
+            ;;
+        "$agent"/runtime-*) echo "build other" ;;
         *"$jar "*) echo "build same" ;;
         *) echo "build other" ;;
     esac
@@ -44,4 +50,5 @@ for pid in $(agents); do
     if [ -S "$agent/agent.sock" ] || [ -S "$(cat "$agent/socket-path" 2>/dev/null)" ]; then echo "listens yes"; fi
     break
 done
+find_java
 tell_socket

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ class OrchestratorTest {
                 }
                 """.formatted(httpPort, clusterPort, directory, file, file));
         var loaded = (ConfigReading.Loaded) ConfigLoader.load(config, Map.of());
-        return catchThrowable(() -> Orchestrator.start(Server.settings(loaded.config(), file)));
+        return catchThrowable(
+                () -> Orchestrator.start(Server.settings(loaded.config(), new ShippedAgent(file, Optional.empty()))));
     }
 }

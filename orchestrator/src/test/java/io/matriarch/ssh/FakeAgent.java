@@ -58,17 +58,26 @@ public final class FakeAgent {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, FakeAgent.class.getName());
         var jar = directory.resolve("fake-" + build + ".jar");
-        try (var out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+        try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(entry("META-INF/MANIFEST.MF"));
+            manifest.write(out);
             for (var name : List.of("io/matriarch/ssh/FakeAgent.class", "io/matriarch/agent/ControlRelay.class")) {
-                out.putNextEntry(new JarEntry(name));
+                out.putNextEntry(entry(name));
                 try (var in = FakeAgent.class.getClassLoader().getResourceAsStream(name)) {
                     java.util.Objects.requireNonNull(in).transferTo(out);
                 }
             }
-            out.putNextEntry(new JarEntry("build"));
+            out.putNextEntry(entry("build"));
             out.write(build.getBytes(StandardCharsets.UTF_8));
         }
         return jar;
+    }
+
+    /** With a fixed time, so that the same build has the same hash. */
+    private static JarEntry entry(String name) {
+        var entry = new JarEntry(name);
+        entry.setTime(0);
+        return entry;
     }
 
     private static void converse(SocketChannel channel, Path directory, String instance) {

@@ -6,7 +6,6 @@ import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.node.NodeConnector.Link;
 import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
@@ -699,43 +698,6 @@ class SshConnectorIT {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
-        }
-    }
-
-    /** A link and what its listener has heard. */
-    private record Heard(Link link, List<LinkEvent> events) {
-
-        FromAgent.Welcome attached() {
-            return await(LinkEvent.Attached.class).welcome();
-        }
-
-        LinkEvent.Lost lost() {
-            return await(LinkEvent.Lost.class);
-        }
-
-        Stream<String> steps(String beginning) {
-            synchronized (events) {
-                return List.copyOf(events).stream()
-                        .filter(LinkEvent.Progress.class::isInstance)
-                        .map(event -> ((LinkEvent.Progress) event).step())
-                        .filter(step -> step.startsWith(beginning));
-            }
-        }
-
-        private <E extends LinkEvent> E await(Class<E> kind) {
-            Eventually.within(
-                    LIMIT,
-                    () -> first(kind).isPresent() || first(LinkEvent.Lost.class).isPresent());
-            return first(kind).orElseThrow(() -> new AssertionError("heard only " + events));
-        }
-
-        private <E extends LinkEvent> Optional<E> first(Class<E> kind) {
-            synchronized (events) {
-                return List.copyOf(events).stream()
-                        .filter(kind::isInstance)
-                        .map(kind::cast)
-                        .findFirst();
-            }
         }
     }
 

@@ -6,7 +6,6 @@ import io.matriarch.installation.Children;
 import io.matriarch.installation.Etcd;
 import io.matriarch.installation.Host;
 import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
 import io.matriarch.installation.Time;
@@ -140,16 +139,8 @@ public final class Lab implements AutoCloseable {
         }
         told.accept("the orchestrator, on " + net.addressOfOrchestrator());
         namespaces.add(net.orchestrator(), net.addressOfOrchestrator());
-        var java = OrchestratorProcess.javaHome();
         workplace.write(
-                workplace.configuration(),
-                LabFiles.configuration(
-                        net,
-                        workplace,
-                        account.name(),
-                        members,
-                        account.canRun(java.resolve("bin/java")) ? java.toString() : "",
-                        TOKEN));
+                workplace.configuration(), LabFiles.configuration(net, workplace, account.name(), members, "", TOKEN));
         orchestrator.start();
         told.accept("the cluster %s: pg_rto %s s, pg_rpo %,d bytes"
                 .formatted(LabFiles.CLUSTER, settings.rto().toSeconds(), settings.rpoBytes()));

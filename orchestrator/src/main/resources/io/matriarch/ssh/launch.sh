@@ -1,0 +1,43 @@
+# Starting the agent's process; shared by start.sh and service.sh.
+# shellcheck shell=sh disable=SC2154,SC2034 # variables are shared with the other parts
+
+# Starts the command in a session of its own and sets $pid. Arguments: the agent that it replaces or nothing, then the command.
+launch() {
+    predecessor=$1
+    shift
+    if [ "$(stat -c %s "$agent/agent.log" 2>/dev/null || echo 0)" -gt 10000000 ]; then
+        mv -f "$agent/agent.log" "$agent/agent.log.1"
+    fi
+    if [ -n "$predecessor" ]; then
+        set -- "$@" --replace "$predecessor"
+    else
+        rm -f "$agent/agent.sock" "$agent/socket-path"
+    fi
+    cd "$home" || exit 1
+    setsid "$@" </dev/null >>"$agent/agent.log" 2>&1 9>&- &
+    pid=$!
+    [ -n "$predecessor" ] || echo "$pid" >"$agent/agent.pid"
+}
+
+# The process id in agent.pid, which may be stale.
+recorded() {
+    cat "$agent/agent.pid" 2>/dev/null
+}
+
+# Waits up to $1 tenths of a second for $pid to listen, and sets $outcome to ready, died or late.
+await_agent() {
+    remaining=$1
+    while [ "$remaining" -gt 0 ]; do
+        remaining=$((remaining - 1))
+        if [ "$(recorded)" = "$pid" ] && { [ -S "$agent/agent.sock" ] || [ -s "$agent/socket-path" ]; }; then
+            outcome=ready
+            return
+        fi
+        if ! kill -0 "$pid" 2>/dev/null; then
+            outcome=died
+            return
+        fi
+        sleep 0.1
+    done
+    outcome=late
+}

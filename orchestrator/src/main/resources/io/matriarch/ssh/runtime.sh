@@ -1,0 +1,48 @@
+# Installs the shipped Java runtime. Arguments: its name, the SHA-256 of its archive, which is uploaded as NAME.part.
+# Answers "runtime present", "runtime absent" (upload it), or "runtime unusable" with the reason on stderr.
+# shellcheck shell=sh disable=SC2154 # variables of common.sh
+runtime=$agent/$1
+sha256=$2
+
+whole() { (cd "$1" && sha256sum --status --check SHA256SUMS) 2>/dev/null; }
+
+# Synced first: an agent may start from it after a power loss.
+put_in_place() {
+    find "$runtime.new" -exec sync {} +
+    rm -rf "$runtime"
+    mv "$runtime.new" "$runtime"
+}
+
+unusable() {
+    echo "$1" >&2
+    echo "runtime unusable"
+    exit 0
+}
+
+if [ -f "$runtime.part" ]; then
+    rm -rf "$runtime.new"
+    if [ "$(sha256sum <"$runtime.part")" = "$sha256  -" ]; then
+        { mkdir "$runtime.new" && tar -xzf "$runtime.part" -C "$runtime.new" && put_in_place; } || exit 1
+    fi
+    rm -f "$runtime.part"
+fi
+if ! whole "$runtime"; then
+    found=
+    for other in "${home%/*}"/*/agent/"$1"; do
+        [ "$other" != "$runtime" ] || continue
+        whole "$other" || continue
+        rm -rf "$runtime.new"
+        cp -al "$other" "$runtime.new" 2>/dev/null || { rm -rf "$runtime.new" && cp -a "$other" "$runtime.new"; } || exit 1
+        put_in_place || exit 1
+        found=yes
+        break
+    done
+    if [ -z "$found" ]; then
+        for program in tar gzip; do command -v "$program" >/dev/null || unusable "$program is not installed"; done
+        echo "runtime absent"
+        exit 0
+    fi
+fi
+# It fails with another C library, or on a file system mounted noexec.
+said=$("$runtime/bin/java" -version 2>&1) || unusable "$said"
+echo "runtime present"

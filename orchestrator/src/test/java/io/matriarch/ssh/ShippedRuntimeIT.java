@@ -1,0 +1,165 @@
+package io.matriarch.ssh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.failover.Timings;
+import io.matriarch.lease.EtcdChoice;
+import io.matriarch.node.NodeConnector.LinkEvent;
+import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.ssh.AgentInstallation.JavaRuntime;
+import io.matriarch.testing.Eventually;
+import io.matriarch.testing.MemorySecrets;
+import io.matriarch.testing.TestSshd;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The runtime that the agent module has linked, sent through a real sshd. The agent is {@link FakeAgent}. */
+class ShippedRuntimeIT {
+
+    private static final Path SHIPPED = Path.of("../agent/target/shipped");
+    private static final Path ARCHIVE = SHIPPED.resolve("runtime.tar.gz");
+    private static final InstanceId FIRST = InstanceId.parse("pg-test-1");
+    private static final InstanceId SECOND = InstanceId.parse("pg-test-2");
+
+    private final List<SshConnector> connectors = new ArrayList<>();
+    private Path local;
+    private TestSshd sshd;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        local = directory;
+        sshd = TestSshd.start();
+    }
+
+    @AfterEach
+    void stop() {
+        connectors.forEach(SshConnector::close);
+        sshd.close();
+    }
+
+    @Test
+    void runsAgentsOnOneUploadAndRepairsADamagedRuntime() throws IOException {
+        var connector = connector(new JavaRuntime(ARCHIVE, architecture()));
+        var first = open(connector, FIRST);
+        var java = executable(first);
+        assertThat(java).isEqualTo(runtimeOf(FIRST, ARCHIVE).resolve("bin/java"));
+        var second = open(connector, SECOND);
+        assertThat(Files.isSameFile(executable(second), java)).isTrue();
+        assertThat(second.steps("uploading")).isEmpty();
+
+        kill(first);
+        kill(second);
+        Files.writeString(runtimeOf(FIRST, ARCHIVE).resolve("lib/modules"), "damaged");
+        var repaired = open(connector, FIRST);
+        assertThat(executable(repaired)).isEqualTo(java);
+        assertThat(repaired.steps("uploading the Java runtime")).isNotEmpty();
+    }
+
+    @Test
+    void replacesTheAgentWhenOnlyTheRuntimeIsNew() throws Exception {
+        var old = wrapper("old", "exec -a \"$0\" %s/bin/java \"$@\"".formatted(System.getProperty("java.home")));
+        var before = open(connector(new JavaRuntime(old, architecture())), FIRST);
+        var process = before.attached().processId();
+        before.link().close();
+
+        var after = open(connector(new JavaRuntime(ARCHIVE, architecture())), FIRST);
+
+        assertThat(after.attached().processId()).isNotEqualTo(process);
+        assertThat(executable(after)).startsWith(runtimeOf(FIRST, ARCHIVE));
+        assertThat(runtimeOf(FIRST, old)).doesNotExist();
+    }
+
+    @Test
+    void usesTheJavaOfAHostOfAnotherArchitecture() throws IOException {
+        var heard = open(connector(new JavaRuntime(ARCHIVE, "s390x")), FIRST);
+
+        assertThat(executable(heard).startsWith(sshd.nodes())).isFalse();
+        assertThat(heard.steps("uploading the Java runtime")).isEmpty();
+    }
+
+    @Test
+    void usesTheJavaOfAHostOnWhichTheRuntimeDoesNotRunAndUploadsItOnce() throws Exception {
+        var connector = connector(new JavaRuntime(wrapper("broken", "exit 127"), architecture()));
+        var heard = open(connector, FIRST);
+        assertThat(executable(heard).startsWith(sshd.nodes())).isFalse();
+
+        kill(heard);
+        var again = open(connector, FIRST);
+        again.attached();
+        assertThat(again.steps("uploading")).isEmpty();
+    }
+
+    /** A runtime whose {@code java} is a script. */
+    private Path wrapper(String name, String script) throws Exception {
+        var java = Files.createDirectories(local.resolve(name).resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/bash\n" + script + "\n");
+        var packing = new ProcessBuilder(
+                        "sh", "-ec", "chmod +x bin/java; sha256sum bin/java >SHA256SUMS; tar czf ../$0.tar.gz .", name)
+                .directory(local.resolve(name).toFile());
+        assertThat(packing.start().waitFor()).isZero();
+        return local.resolve(name + ".tar.gz");
+    }
+
+    private Path runtimeOf(InstanceId instance, Path archive) {
+        return sshd.nodes()
+                .resolve(instance.value())
+                .resolve("agent/runtime-" + AgentJar.of(archive).build());
+    }
+
+    private static String architecture() throws IOException {
+        return Files.readString(SHIPPED.resolve("architecture")).strip();
+    }
+
+    private static Path executable(Heard heard) throws IOException {
+        return Files.readSymbolicLink(Path.of("/proc/" + heard.attached().processId() + "/exe"));
+    }
+
+    private static void kill(Heard heard) {
+        var process = heard.attached().processId();
+        heard.link().close();
+        ProcessHandle.of(process).orElseThrow().destroyForcibly();
+        Eventually.within(Duration.ofSeconds(30), () -> !Files.exists(Path.of("/proc/" + process + "/cwd")));
+    }
+
+    private SshConnector connector(JavaRuntime runtime) throws IOException {
+        var installation = new AgentInstallation(
+                sshd.nodes().toString(),
+                FakeAgent.packedAs("one", local),
+                Optional.empty(),
+                Optional.empty(),
+                new EtcdChoice(List.of("http://127.0.0.1:2379")),
+                Duration.ofSeconds(10),
+                Optional.of(runtime));
+        var settings = SshSettings.of(sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile());
+        connectors.add(new SshConnector(settings, installation, new MemorySecrets(), Ticker.system()));
+        return connectors.getLast();
+    }
+
+    private static Heard open(SshConnector connector, InstanceId instance) {
+        var address = new NodeAddress(TestSshd.ADDRESS);
+        var settings = ClusterSettings.defaults();
+        var profile = new NodeProfile(
+                instance,
+                address,
+                settings,
+                List.of(new Member(instance, address)),
+                Timings.of(settings).lease());
+        var events = Collections.synchronizedList(new ArrayList<LinkEvent>());
+        return new Heard(connector.open(profile, events::add), events);
+    }
+}
