@@ -1,4 +1,4 @@
-# Alerts about Matriarch's clusters. Most of what happens at night mends itself: these wait until it should have.
+# Alerts for clusters managed by Matriarch. The `for` durations leave time for automatic recovery.
 groups:
   - name: matriarch
     rules:
@@ -7,38 +7,38 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.cls }} accepts no writes"
-          description: "`matriarch events {{ $labels.cls }}` says what was decided and why."
+          summary: "{{ $labels.cls }} has no primary and accepts no writes"
+          description: "Run `matriarch events {{ $labels.cls }}` to see why no replica was promoted."
 
       - alert: FailoverRefused
         expr: increase(matriarch_failover_refusals_total[10m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.cls }} lost its leader, and nobody may take over"
-          description: "All candidates lack too much or may not lead. `matriarch failover {{ $labels.cls }} --force` takes the best of them."
+          summary: "{{ $labels.cls }} lost its primary and no replica is eligible for promotion"
+          description: "Every replica lags by more than pg_rpo or is excluded from promotion. `matriarch failover {{ $labels.cls }} --force` promotes the most advanced one and accepts the data loss."
 
       - alert: LeaderChanged
         expr: increase(matriarch_failovers_total[10m]) > 0
         labels: { severity: info }
         annotations:
           summary: "{{ $labels.cls }} has failed over"
-          description: "`matriarch events {{ $labels.cls }}` has the reason."
+          description: "Run `matriarch events {{ $labels.cls }}` for the reason."
 
       - alert: ClusterNotWhole
         expr: sum by (cls) (matriarch_instances{state!~"running|streaming"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} instances of {{ $labels.cls }} neither lead nor stream"
-          description: "`matriarch list {{ $labels.cls }}` says what is wrong with them."
+          summary: "{{ $value }} instances of {{ $labels.cls }} are neither primary nor streaming"
+          description: "Run `matriarch list {{ $labels.cls }}` and read the STATE and NOTE columns."
 
       - alert: OrchestratorDown
         expr: up{job="matriarch"} == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The orchestrator on {{ $labels.instance }} does not answer"
-          description: "PostgreSQL goes on. While no orchestrator runs, nobody fails over."
+          summary: "The orchestrator on {{ $labels.instance }} is unreachable"
+          description: "PostgreSQL keeps running, but there is no automatic failover while all orchestrators are down."
 
   - name: postgresql
     rules:
@@ -47,42 +47,42 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "PostgreSQL of {{ $labels.ins }} does not answer on {{ $labels.ip }}"
+          summary: "PostgreSQL instance {{ $labels.ins }} is down on {{ $labels.ip }}"
 
       - alert: TargetDown
         expr: up{job="pgsql"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.ins }} does not answer Prometheus"
+          summary: "Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.ins }}"
 
       - alert: ReplicaDoesNotStream
         expr: patroni_replica == 1 and patroni_postgres_streaming == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.ins }} runs and receives nothing from its leader"
+          summary: "Replica {{ $labels.ins }} is running but not streaming WAL"
 
       - alert: ReplicaBehind
         expr: pg_stat_replication_pg_wal_lsn_diff > 256 * 1024 * 1024
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.application_name }} is {{ $value | humanize1024 }}B behind {{ $labels.ins }}"
+          summary: "Replication lag of {{ $labels.application_name }} behind {{ $labels.ins }} is {{ $value | humanize1024 }}B (threshold 256 MiB)"
 
       - alert: SlotKeepsWal
         expr: pg_replication_slots_pg_wal_lsn_diff > 2 * 1024 * 1024 * 1024
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Slot {{ $labels.slot_name }} keeps {{ $value | humanize1024 }}B of WAL on {{ $labels.ins }}"
+          summary: "Replication slot {{ $labels.slot_name }} retains {{ $value | humanize1024 }}B of WAL on {{ $labels.ins }} (threshold 2 GiB)"
 
       - alert: ConnectionsNearlyUsedUp
         expr: sum by (cls, ins, ip) (pg_stat_activity_count) > 0.9 * max by (cls, ins, ip) (pg_settings_max_connections)
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.ins }} has {{ $value }} connections, and room for few more"
+          summary: "{{ $labels.ins }} has {{ $value }} connections, over 90% of max_connections"
 
       - alert: LongTransaction
         expr: max by (cls, ins, ip, datname) (pg_stat_activity_max_tx_duration{state=~"active|idle in transaction"}) > 3600
@@ -95,15 +95,15 @@ groups:
         expr: pg_stat_database_checksum_failures > 0
         labels: { severity: critical }
         annotations:
-          summary: "Pages of {{ $labels.datname }} on {{ $labels.ins }} do not match their checksums"
-          description: "A replica that is well can take over: `matriarch switchover {{ $labels.cls }}`. Then clone this one anew."
+          summary: "Data checksum failures in {{ $labels.datname }} on {{ $labels.ins }}"
+          description: "If this is the primary, run `matriarch switchover {{ $labels.cls }}`. Then run `matriarch reinit {{ $labels.cls }} {{ $labels.ins }}`."
 
       - alert: ArchivingFails
         expr: increase(pg_stat_archiver_failed_count[15m]) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.ins }} cannot archive its WAL, and keeps it"
+          summary: "WAL archiving is failing on {{ $labels.ins }}; WAL accumulates in pg_wal"
 
   - name: haproxy
     rules:
@@ -112,7 +112,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Nobody serves behind {{ $labels.proxy }} on {{ $labels.ip }}"
+          summary: "HAProxy backend {{ $labels.proxy }} on {{ $labels.ip }} has no healthy servers"
 
   - name: pgbouncer
     rules:
@@ -121,12 +121,12 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.pooler }} of {{ $labels.ins }} does not answer on {{ $labels.ip }}"
+          summary: "PgBouncer ({{ $labels.pooler }}) of {{ $labels.ins }} is down on {{ $labels.ip }}"
 
       - alert: ClientsWaitForServers
         expr: max by (cls, ins, ip, database) (pgbouncer_pools_client_maxwait_seconds) > 10
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "Clients of {{ $labels.database }} wait in the pooler of {{ $labels.ins }}"
-          description: "Its pool is used up (`SHOW POOLS`), or the server behind it does not answer."
+          summary: "Clients of {{ $labels.database }} have waited over 10 s for a server connection in PgBouncer on {{ $labels.ins }}"
+          description: "The pool is exhausted (see `SHOW POOLS`), or PostgreSQL is unreachable."

@@ -1,5 +1,5 @@
-# What Prometheus needs to know of Matriarch's clusters. Every orchestrator keeps the files of targets up to date, in the directory
-# that matriarch.monitoring.targets-directory names.
+# Prometheus configuration for clusters managed by Matriarch. Every orchestrator keeps the file_sd target files up to date in
+# matriarch.monitoring.targets-directory.
 global:
   scrape_interval: 10s
 
@@ -10,8 +10,8 @@ scrape_configs:
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/pgsql/*.yml"]
 
-  # Every orchestrator. Where matriarch.http.token is set, it is asked for here too: authorization: { credentials_file: ... }
+  # The orchestrators. If matriarch.http.token is set, add authorization: { credentials_file: ... }
   - job_name: matriarch
-    honor_labels: true # cls is the cluster that they speak of
+    honor_labels: true # keep the cls label, which names the PostgreSQL cluster
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/matriarch/*.yml"]

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "agent",
-        description = "A node's agent. The orchestrator starts it; nobody else needs to.",
-        footer = {"", "Example:", "  matriarch agent --config agent.json"})
+        description = "Run the agent of a database host. Started by the orchestrator, not by hand.",
+        footer = {"", "Examples:", "  matriarch agent --config agent.json"})
 final class AgentCommand implements Callable<Integer> {
 
     @Option(
@@ -21,13 +21,17 @@ final class AgentCommand implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // picocli looks at it
     private boolean help;
 
-    @Option(names = "--config", paramLabel = "FILE", required = true, description = "What the orchestrator wrote.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            required = true,
+            description = "Agent configuration file, written by the orchestrator.")
     private @Nullable Path config;
 
     @Option(
             names = "--replace",
             paramLabel = "PID",
-            description = "End the running agent with that process id as soon as this one is ready.")
+            description = "Terminate the running agent with this process ID once the new agent is ready.")
     private @Nullable Long replaced;
 
     @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "apply",
-        description = "Converge on an inventory: print the plan, then progress until done.",
+        description = "Create or update clusters from an inventory file: print the plan, apply it and report progress.",
         footer = {
             "",
             "Examples:",
@@ -21,24 +21,24 @@ import picocli.CommandLine.Parameters;
             "  matriarch apply inventory.yml --strict",
             "  matriarch apply inventory.yml --no-wait",
             "",
-            "A file with anything wrong in it is refused whole, with every error. Instances that the file lacks are kept."
+            "An invalid inventory is rejected as a whole, and all errors are listed. Instances missing from the file are not removed."
         })
 final class ApplyCommand extends ClientCommand {
 
     private static final Duration REPAIR = Duration.ofSeconds(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "An inventory in YAML.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "Inventory file (YAML).")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Path file;
 
-    @Option(names = "--dry-run", description = "Only print the plan.")
+    @Option(names = "--dry-run", description = "Print the plan without changing anything.")
     private boolean dryRun;
 
-    @Option(names = "--strict", description = "Refuse an inventory with an unknown key, such as a misspelled one.")
+    @Option(names = "--strict", description = "Reject an inventory that contains an unknown or misspelled key.")
     private boolean strict;
 
-    @Option(names = "--no-wait", description = "Only begin it.")
+    @Option(names = "--no-wait", description = "Start applying the plan and return without waiting.")
     private boolean noWait;
 
     @Option(
@@ -46,7 +46,8 @@ final class ApplyCommand extends ClientCommand {
             paramLabel = "DURATION",
             defaultValue = "10m",
             converter = Durations.class,
-            description = "Wait no longer, such as 90s or 10m; default: ${DEFAULT-VALUE}. The server goes on.")
+            description =
+                    "Maximum time to wait, e.g. 90s or 10m (default: ${DEFAULT-VALUE}). The operation continues on the server.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Duration timeout;
 
@@ -66,7 +67,7 @@ final class ApplyCommand extends ClientCommand {
         var plan = server.post(Paths.APPLY, request, ApplyBody.class);
         PlanStory.lines(plan).forEach(shell()::say);
         if (dryRun) {
-            shell().say("nothing was changed");
+            shell().say("dry run: nothing was changed");
         } else if (!noWait && !plan.clusters().isEmpty()) {
             await(server, request, plan);
         }
@@ -74,16 +75,17 @@ final class ApplyCommand extends ClientCommand {
     }
 
     private void await(ServerClient server, ApplyRequest request, ApplyBody plan) {
-        var rows = Parting.during(shell(), "the server goes on; matriarch list shows how far it is", () -> {
-            plan.clusters()
-                    .forEach(cluster -> cluster.answer()
-                            .filter(answer -> answer.operation().isPresent())
-                            .ifPresent(answer -> new OperationStory(server, shell())
-                                    .follow(new ClusterName(cluster.name()), answer, timeout)));
-            var built = new BuildProgress(server, shell()).await(plan, timeout);
-            awaitRepairs(server, request.asDryRun(), plan);
-            return built;
-        });
+        var rows = Parting.during(
+                shell(), "the operation continues on the server; check its progress with matriarch list", () -> {
+                    plan.clusters()
+                            .forEach(cluster -> cluster.answer()
+                                    .filter(answer -> answer.operation().isPresent())
+                                    .ifPresent(answer -> new OperationStory(server, shell())
+                                            .follow(new ClusterName(cluster.name()), answer, timeout)));
+                    var built = new BuildProgress(server, shell()).await(plan, timeout);
+                    awaitRepairs(server, request.asDryRun(), plan);
+                    return built;
+                });
         shell().say("");
         rows.stream()
                 .flatMap(row -> row.advice().orElse(List.of()).stream())
@@ -100,6 +102,6 @@ final class ApplyCommand extends ClientCommand {
             shell().rest(LOOK_AGAIN);
             left = server.post(Paths.APPLY, question, ApplyBody.class).repairs();
         }
-        left.forEach(what -> shell().say("note: not done yet: " + what));
+        left.forEach(what -> shell().say("note: still pending: " + what));
     }
 }

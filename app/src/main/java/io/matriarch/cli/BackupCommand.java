@@ -11,10 +11,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Take a backup of the leader, now.",
+        description = "Take a pgBackRest backup of the primary.",
         footer = {
             "",
-            "The first backup of a repository is always a full one. How far it is: matriarch list CLUSTER.",
+            "The first backup in a repository is always a full backup. Check progress with matriarch list CLUSTER.",
             "",
             "Examples:",
             "  matriarch backup pg-test",
@@ -29,15 +29,14 @@ final class BackupCommand extends OperationCommand {
         incr
     }
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
     @Option(
             names = "--type",
             paramLabel = "full|diff|incr",
-            description =
-                    "Everything, what has changed since the last full backup, or since the last one; default: ${DEFAULT-VALUE}.")
+            description = "Backup type: full, differential or incremental (default: ${DEFAULT-VALUE}).")
     private Type type = Type.incr;
 
     BackupCommand(Shell shell) {

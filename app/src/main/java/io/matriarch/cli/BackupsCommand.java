@@ -13,10 +13,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backups",
-        description = "Show the backups of a cluster, oldest first.",
+        description = "List the backups of a cluster, oldest first.",
         footer = {
             "",
-            "WAL is what each needs to be restored; everything after it can be restored too, as far as WAL was archived.",
+            "The WAL column shows the segments needed to make a backup consistent. Any later point can be restored up to the end of the WAL archive.",
             "",
             "Examples:",
             "  matriarch backups pg-test",
@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
         })
 final class BackupsCommand extends ClientCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Whose backups.")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     private @Nullable ClusterName cluster;
 
-    @Option(names = "--output", paramLabel = "table|json", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private ListCommand.Output output = ListCommand.Output.table;
 
     BackupsCommand(Shell shell) {

@@ -48,7 +48,9 @@ final class BuildProgress {
             var seen = look(plan);
             seen.rows().forEach(this::tell);
             if (seen.isDone()) {
-                seen.lacksSoftwareFor().forEach(what -> shell.say("note: for want of software on the host: " + what));
+                seen.lacksSoftwareFor()
+                        .forEach(what ->
+                                shell.say("note: skipped, required software is not installed on the host: " + what));
                 return seen.rows();
             }
             if (!seen.isTried()) {
@@ -56,12 +58,14 @@ final class BuildProgress {
             } else if (triesUntil == Long.MAX_VALUE) {
                 triesUntil = shell.deadline(SECOND_TRY);
             } else if (shell.isPast(triesUntil)) {
-                throw CliFailure.failed("not all is as declared; the server tries again from time to time:\n  "
-                        + String.join("\n  ", seen.failures()));
+                throw CliFailure.failed(
+                        "some declared objects could not be applied; the server retries periodically:\n  "
+                                + String.join("\n  ", seen.failures()));
             }
             if (shell.isPast(giveUpAt)) {
-                throw CliFailure.failed("not done after %s; the server goes on, see matriarch list. Not well yet: %s"
-                        .formatted(Amounts.seconds(timeout), String.join(", ", seen.unwell())));
+                throw CliFailure.failed(
+                        "timed out after %s; the operation continues on the server, see matriarch list. Still waiting for: %s"
+                                .formatted(Amounts.seconds(timeout), String.join(", ", seen.unwell())));
             }
             shell.rest(POLL);
         }

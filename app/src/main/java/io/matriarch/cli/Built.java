@@ -47,7 +47,7 @@ record Built(int declared, List<RowBody> rows, List<String> pending, List<Shortf
                                 row.note().map(" (%s)"::formatted).orElse("")));
         var contents = pending.stream()
                 .filter(instance -> rows.stream().anyMatch(row -> row.instance().equals(instance) && row.isWell()))
-                .map("%s has not all roles and databases yet"::formatted);
+                .map("%s has roles or databases pending"::formatted);
         return Stream.concat(servers, contents).toList();
     }
 }

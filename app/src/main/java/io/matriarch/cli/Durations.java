@@ -14,7 +14,7 @@ final class Durations implements ITypeConverter<Duration> {
     public Duration convert(String text) {
         var matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("a duration is a number and s, m or h, such as 90s or 10m");
+            throw new TypeConversionException("expected a number followed by s, m or h, e.g. 90s or 10m");
         }
         var number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {

@@ -33,7 +33,7 @@ final class EventPrinter {
     }
 
     private static String ofAnotherVersion(JsonNode body) {
-        return "%s (of another version of Matriarch: %s)"
+        return "%s (event from another Matriarch version: %s)"
                 .formatted(body.path("type").asText(), body);
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "events",
-        description = "Show what happened to a cluster, and why.",
+        description = "Show the event journal of a cluster, with the reason for each decision.",
         footer = {
             "",
             "Examples:",
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch events pg-test --follow",
             "  matriarch events pg-test --from 17 --output json",
             "",
-            "JSON is one object a line: {\"sequence\", \"type\", \"at\", ...}."
+            "JSON output has one object per line: {\"sequence\", \"type\", \"at\", ...}."
         })
 final class EventsCommand extends ClientCommand {
 
@@ -34,17 +34,20 @@ final class EventsCommand extends ClientCommand {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final String DATA = "data:";
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Option(names = "--follow", description = "Go on, and show events as they come.")
+    @Option(names = "--follow", description = "Keep running and print new events as they occur.")
     private boolean follow;
 
-    @Option(names = "--output", paramLabel = "text|json", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private Output output = Output.text;
 
-    @Option(names = "--from", paramLabel = "SEQ", description = "The first sequence number; default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--from",
+            paramLabel = "SEQ",
+            description = "First sequence number to show (default: ${DEFAULT-VALUE}).")
     private long from = 1;
 
     /** The forms of the answer, as they are spelt on the command line. */
@@ -60,7 +63,7 @@ final class EventsCommand extends ClientCommand {
     @Override
     int run(ServerClient server) {
         if (from < 1) {
-            throw CliFailure.usage("--from: the first sequence number is 1");
+            throw CliFailure.usage("--from must be 1 or greater");
         }
         var name = cluster;
         if (follow) {
@@ -101,7 +104,8 @@ final class EventsCommand extends ClientCommand {
                     }
                 }
             } catch (JsonProcessingException otherServer) {
-                throw CliFailure.failed("the stream is not from a Matriarch that this version understands");
+                throw CliFailure.failed(
+                        "cannot parse the event stream; check that MATRIARCH_URL points to a compatible Matriarch server");
             } catch (IOException broken) {
                 // It is made again below.
             } catch (CliFailure failure) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "failover",
-        description = "Replace a leader without its help.",
+        description = "Promote a replica when the primary is unavailable.",
         footer = {
             "",
             "Examples:",
@@ -21,14 +21,19 @@ import picocli.CommandLine.Parameters;
         })
 final class FailoverCommand extends OperationCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Option(names = "--candidate", paramLabel = "INSTANCE", description = "Who shall lead; default: the best.")
+    @Option(
+            names = "--candidate",
+            paramLabel = "INSTANCE",
+            description = "Replica to promote (default: the most advanced eligible replica).")
     private @Nullable InstanceId candidate;
 
-    @Option(names = "--force", description = "Also when more than pg_rpo bytes may be lost. Never without fencing.")
+    @Option(
+            names = "--force",
+            description = "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first.")
     private boolean force;
 
     FailoverCommand(Shell shell) {

@@ -26,22 +26,22 @@ final class InventoryFile {
     static String read(Path file) {
         try {
             if (Files.isDirectory(file)) {
-                throw CliFailure.failed("%s is a directory; name an inventory file".formatted(file));
+                throw CliFailure.failed("%s is a directory; specify an inventory file".formatted(file));
             }
             if (Files.size(file) > LARGEST_BYTES) {
-                throw CliFailure.failed("%s has %d bytes; an inventory has at most %d"
-                        .formatted(file, Files.size(file), LARGEST_BYTES));
+                throw CliFailure.failed(
+                        "%s is too large: %d bytes, the limit is %d".formatted(file, Files.size(file), LARGEST_BYTES));
             }
             var bytes = Files.readAllBytes(file);
             return encodingOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (NoSuchFileException missing) {
-            throw CliFailure.failed("there is no file %s".formatted(file));
+            throw CliFailure.failed("file not found: %s".formatted(file));
         } catch (AccessDeniedException denied) {
-            throw CliFailure.failed("%s may not be read".formatted(file));
+            throw CliFailure.failed("cannot read %s: permission denied".formatted(file));
         } catch (CharacterCodingException binary) {
-            throw CliFailure.failed("%s is no text in UTF-8".formatted(file));
+            throw CliFailure.failed("%s is not valid UTF-8 text".formatted(file));
         } catch (IOException unreadable) {
-            throw CliFailure.failed("%s cannot be read: %s".formatted(file, unreadable.getMessage()));
+            throw CliFailure.failed("cannot read %s: %s".formatted(file, unreadable.getMessage()));
         }
     }
 

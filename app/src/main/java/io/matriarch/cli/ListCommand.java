@@ -16,24 +16,28 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "list",
-        description = "Show clusters and their instances as they are now.",
+        description = "Show the current state of clusters and their instances.",
         footer = {
             "",
             "Examples:",
             "  matriarch list",
             "  matriarch list pg-test --output json",
             "",
-            "JSON is an array of {cluster, instance, host, port, role, state, timeline, lag_bytes, epoch};",
-            "role is leader or replica, what is unknown is null."
+            "JSON output is an array of {cluster, instance, host, port, role, state, timeline, lag_bytes, epoch}.",
+            "role is leader or replica; unknown values are null."
         })
 final class ListCommand extends ClientCommand {
 
     private static final JsonMapper JSON = WireJson.lenient();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "CLUSTER", description = "Only this one.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Cluster name (default: all clusters).")
     private @Nullable ClusterName cluster;
 
-    @Option(names = "--output", paramLabel = "table|json", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private Output output = Output.table;
 
     /** The forms of the answer, as they are spelt on the command line. */
@@ -53,7 +57,7 @@ final class ListCommand extends ClientCommand {
             case json -> shell().say(json(rows).toPrettyString());
             case table -> {
                 if (rows.isEmpty()) {
-                    shell().warn("there are no clusters yet; matriarch apply FILE makes one");
+                    shell().warn("no clusters found; create one with matriarch apply FILE");
                 } else {
                     InstanceTable.lines(rows).forEach(shell()::say);
                 }

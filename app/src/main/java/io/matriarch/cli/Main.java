@@ -25,7 +25,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The product's entry point: finds the command and runs it. Akka is loaded by the commands that need it, and no other. */
 @Command(
         name = "matriarch",
-        description = "High availability for PostgreSQL, with an event log that says why.",
+        description = "High availability for PostgreSQL, with a journal of every decision.",
         versionProvider = Main.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -36,11 +36,11 @@ import picocli.CommandLine.TypeConversionException;
             "  matriarch switchover pg-test",
             "",
             "Environment:",
-            "  MATRIARCH_URL    where the server is; http://127.0.0.1:7400 when not set",
-            "  MATRIARCH_TOKEN  what the server wants to see, when it wants anything",
+            "  MATRIARCH_URL    server URL (default: http://127.0.0.1:7400)",
+            "  MATRIARCH_TOKEN  API bearer token, if the server requires one",
             "",
-            "Exit codes: 0 done, 1 refused or failed (the reason is on stderr), 2 usage, 3 server unreachable.",
-            "Each command has its own --help."
+            "Exit codes: 0 success, 1 refused or failed (reason on stderr), 2 usage error, 3 server unreachable.",
+            "Run 'matriarch COMMAND --help' for the options of a command."
         })
 public final class Main implements Runnable {
 
@@ -76,16 +76,10 @@ public final class Main implements Runnable {
 
     /** Runs one command line and says what to exit with. */
     static int run(Shell shell, String... args) {
-        var commands = new CommandLine(new Main());
-        if (args.length > 0 && args[0].equals("agent")) {
-            // A restarted agent has seconds to renew a lease, and building the other commands takes part of them.
-            commands.addSubcommand(new AgentCommand());
-        } else {
-            for (var command : commands(shell)) {
-                commands.addSubcommand(command);
-            }
-            ServiceLoader.load(Subcommand.class).forEach(commands::addSubcommand);
-        }
+        // A restarted agent has seconds to renew a lease, and building the other commands takes part of them.
+        var commands = args.length > 0 && args[0].equals("agent")
+                ? new CommandLine(new Main()).addSubcommand(new AgentCommand())
+                : allCommands(shell);
         return commands.setOut(shell.out())
                 .setErr(shell.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -94,6 +88,16 @@ public final class Main implements Runnable {
                 .setParameterExceptionHandler((mistake, _) -> onMistake(shell, mistake))
                 .setExecutionExceptionHandler((failure, command, parsed) -> onFailure(shell, failure))
                 .execute(args);
+    }
+
+    /** The built-in commands, followed by those that are registered as a {@link Subcommand}. */
+    static CommandLine allCommands(Shell shell) {
+        var commands = new CommandLine(new Main());
+        for (var command : commands(shell)) {
+            commands.addSubcommand(command);
+        }
+        ServiceLoader.load(Subcommand.class).forEach(commands::addSubcommand);
+        return commands;
     }
 
     private static Object[] commands(Shell shell) {

@@ -13,10 +13,11 @@ abstract class OperationCommand extends ClientCommand {
             names = "--timeout",
             paramLabel = "DURATION",
             converter = Durations.class,
-            description = "Wait no longer for the end, such as 2m. What was begun goes on.")
+            description =
+                    "Maximum time to wait, e.g. 90s (default: 2m; 24h for backup, 48h for restore). The operation continues on the server.")
     private @Nullable Duration timeout;
 
-    @Option(names = "--no-wait", description = "Only begin it.")
+    @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
     private boolean noWait;
 
     OperationCommand(Shell shell) {
@@ -27,7 +28,7 @@ abstract class OperationCommand extends ClientCommand {
     final int run(ServerClient server) {
         var answer = begin(server);
         var story = new OperationStory(server, shell());
-        var parting = "the server goes on; see matriarch events " + cluster();
+        var parting = "the operation continues on the server; see matriarch events " + cluster();
         return noWait
                 ? story.begin(answer)
                 : Parting.during(

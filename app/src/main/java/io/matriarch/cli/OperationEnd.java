@@ -69,7 +69,7 @@ sealed interface OperationEnd {
             case ClusterRemovalStarted e ->
                 e.operation().equals(operation)
                         ? Optional.empty()
-                        : Optional.of(new Failed("the whole cluster is being removed"));
+                        : Optional.of(new Failed("the cluster is being removed"));
             case BootstrapStarted e -> Optional.empty();
             case ClusterRegistered e -> Optional.empty();
             case ClusterReconfigured e -> Optional.empty();

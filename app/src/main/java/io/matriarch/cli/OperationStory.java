@@ -60,8 +60,9 @@ final class OperationStory {
             next = page.next();
             shell.rest(POLL);
         }
-        throw CliFailure.failed("operation %s has not ended after %s; it goes on, see matriarch events %s"
-                .formatted(operation, Amounts.seconds(timeout), cluster));
+        throw CliFailure.failed(
+                "operation %s did not finish within %s; it continues on the server, see matriarch events %s"
+                        .formatted(operation, Amounts.seconds(timeout), cluster));
     }
 
     private static int exitCode(OperationEnd end) {

@@ -31,7 +31,7 @@ final class Patience {
                     throw failure;
                 }
                 if (!warned) {
-                    shell.warn("the server does not answer; trying again");
+                    shell.warn("the server is unreachable; retrying");
                     warned = true;
                 }
                 shell.rest(BETWEEN);

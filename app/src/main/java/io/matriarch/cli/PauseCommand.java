@@ -21,14 +21,14 @@ final class PauseCommand extends ClientCommand {
     private static final Duration CONFIRMATION = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
     @Option(
             names = "--hands-off",
             description =
-                    "Agents also start and reconfigure nothing, for maintenance by hand. Returns when all have confirmed.")
+                    "Also stop the agents from starting or reconfiguring PostgreSQL, for manual maintenance. Returns once all agents have confirmed.")
     private boolean handsOff;
 
     PauseCommand(Shell shell) {

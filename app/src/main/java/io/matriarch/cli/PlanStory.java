@@ -33,9 +33,9 @@ final class PlanStory {
                                 notice.line(),
                                 key(notice.path()),
                                 notice.suggestion().orElseThrow())));
-        condense(body.notices(), "unknown", "unknown and kept", lines);
-        condense(body.notices(), "not-acted-on-yet", "kept, and not acted on in this version", lines);
-        condense(body.notices(), "of-another-module", "of other modules, and left to them", lines);
+        condense(body.notices(), "unknown", "unknown keys, ignored", lines);
+        condense(body.notices(), "not-acted-on-yet", "keys not supported in this version, ignored", lines);
+        condense(body.notices(), "of-another-module", "keys of other modules, ignored", lines);
         var adjusted = body.notices().stream()
                 .filter(notice -> notice.kind().equals("adjusted"))
                 .map(notice -> "  note: %s%s"

@@ -9,15 +9,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reinit",
-        description = "Replace a replica's data directory by a fresh copy of the leader's.",
+        description = "Reinitialize a replica from a new base backup of the primary.",
         footer = {"", "Examples:", "  matriarch reinit pg-test pg-test-2"})
 final class ReinitCommand extends OperationCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Parameters(index = "1", paramLabel = "INSTANCE")
+    @Parameters(index = "1", paramLabel = "INSTANCE", description = "Replica to reinitialize.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private InstanceId instance;
 

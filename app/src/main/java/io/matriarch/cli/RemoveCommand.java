@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "remove",
-        description = "Let an instance go, or a whole cluster: stop PostgreSQL and retire the agents.",
+        description = "Remove an instance or a whole cluster: stop PostgreSQL and the agents.",
         footer = {
             "",
             "Examples:",
@@ -18,23 +18,27 @@ import picocli.CommandLine.Parameters;
             "  matriarch remove pg-test",
             "  matriarch remove pg-test --delete-data --yes",
             "",
-            "  Data stays on the nodes unless --delete-data is given. That waits until every node has deleted its own;",
-            "  remove without it then lets go of nodes that are not coming back.",
-            "  With pg_safeguard: true in the inventory of a cluster no command deletes its data."
+            "Data directories are kept unless --delete-data is given, which waits until every host has deleted its data.",
+            "To stop waiting for a host that is permanently down, run remove again without --delete-data.",
+            "With pg_safeguard: true in the inventory, no command deletes the cluster's data."
         })
 final class RemoveCommand extends OperationCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "INSTANCE", description = "Only this one.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "INSTANCE",
+            description = "Instance to remove (default: the whole cluster).")
     private @Nullable InstanceId instance;
 
-    @Option(names = "--delete-data", description = "Delete the data directories too. Needs --yes.")
+    @Option(names = "--delete-data", description = "Also delete the data directories. Requires --yes.")
     private boolean deleteData;
 
-    @Option(names = "--yes", description = "Yes, the data shall be deleted.")
+    @Option(names = "--yes", description = "Confirm --delete-data.")
     private boolean yes;
 
     RemoveCommand(Shell shell) {
@@ -49,7 +53,7 @@ final class RemoveCommand extends OperationCommand {
     @Override
     AnswerBody begin(ServerClient server) {
         if (deleteData && !yes) {
-            throw CliFailure.usage("--delete-data deletes data for ever; say --yes if that is meant");
+            throw CliFailure.usage("--delete-data permanently deletes the data directories; confirm with --yes");
         }
         var path = instance == null ? Paths.cluster(cluster) : Paths.instance(cluster, instance);
         return server.delete(path + (deleteData ? "?deleteData=true" : ""), AnswerBody.class);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "replay",
-        description = "Fold a cluster's events and show the state as of then.",
+        description = "Replay the journal and show the cluster state at a given event or time.",
         footer = {
             "",
             "Examples:",
@@ -26,26 +26,26 @@ import picocli.CommandLine.Parameters;
             "  matriarch replay pg-test --at 2026-01-31T12:00:00Z --output json",
             "  matriarch replay pg-test --verify",
             "",
-            "--verify exits with 1 when the live state is not the replayed one."
+            "--verify exits with 1 if the live state differs from the replayed state."
         })
 final class ReplayCommand extends ClientCommand {
 
     private static final JsonMapper JSON = WireJson.lenient();
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
     @Option(
             names = "--at",
             paramLabel = "SEQ|TIME",
-            description = "After the event with this number, or at this time (ISO 8601); default: now.")
+            description = "Event sequence number or ISO 8601 time to replay to (default: now).")
     private @Nullable String at;
 
-    @Option(names = "--verify", description = "Compare the live state with the replayed one.")
+    @Option(names = "--verify", description = "Compare the live state with the replayed state.")
     private boolean verify;
 
-    @Option(names = "--output", paramLabel = "text|json", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private Output output = Output.text;
 
     /** The forms of the answer, as they are spelt on the command line. */
@@ -61,7 +61,7 @@ final class ReplayCommand extends ClientCommand {
     @Override
     int run(ServerClient server) {
         if (verify && at != null) {
-            throw CliFailure.usage("--verify compares what is now; --at is what was");
+            throw CliFailure.usage("--verify and --at cannot be used together");
         }
         return verify ? verify(server) : state(server);
     }
@@ -74,15 +74,16 @@ final class ReplayCommand extends ClientCommand {
             case text -> tell(body);
         }
         if (!body.holds()) {
-            throw CliFailure.failed(
-                    "the live state of %s is not what its %d events tell".formatted(cluster, body.sequence()));
+            throw CliFailure.failed("the live state of %s differs from the replay of its %d events"
+                    .formatted(cluster, body.sequence()));
         }
         return ExitCode.DONE;
     }
 
     private void tell(VerificationBody body) {
         if (body.holds()) {
-            shell().say("holds: the live state of %s is what its %d events tell".formatted(cluster, body.sequence()));
+            shell().say("verified: the live state of %s matches the replay of its %d events"
+                    .formatted(cluster, body.sequence()));
         }
         body.differences()
                 .forEach(difference -> shell().say("%s: live %s, replayed %s"
@@ -105,7 +106,7 @@ final class ReplayCommand extends ClientCommand {
                 Instant.parse(at);
             } catch (DateTimeParseException neither) {
                 throw CliFailure.usage(
-                        "--at '%s': a sequence number, or a time such as 2026-01-31T12:00:00Z".formatted(at));
+                        "--at '%s': expected a sequence number or a time such as 2026-01-31T12:00:00Z".formatted(at));
             }
         }
         return at;

@@ -9,15 +9,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restart",
-        description = "Stop PostgreSQL on an instance and start it as what it was.",
+        description = "Restart PostgreSQL on an instance, keeping its role.",
         footer = {"", "Examples:", "  matriarch restart pg-test pg-test-2"})
 final class RestartCommand extends OperationCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Parameters(index = "1", paramLabel = "INSTANCE")
+    @Parameters(index = "1", paramLabel = "INSTANCE", description = "Instance to restart.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private InstanceId instance;
 

@@ -14,17 +14,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
-        description = "Take a cluster back to another time, from a backup and the archived WAL.",
+        description = "Restore a cluster to a point in time from a backup and archived WAL.",
         footer = {
             "",
-            "The data of that time are made beside those in use, and the cluster goes on",
-            "meanwhile. When they are whole they take their place, which costs a second or",
-            "two. What fails before that has changed nothing.",
+            "Point-in-time recovery runs in a separate data directory while the cluster",
+            "stays online. Switching to the restored data takes 1-2 s of downtime. A",
+            "failure before the switch leaves the cluster unchanged.",
             "",
-            "What was written after the target is gone from the cluster then. The data",
-            "directory of before stays on its node as data.before-restore-*, until you",
-            "delete it. To take a restore back: --latest --timeline with the number of",
-            "the timeline that the cluster was on before.",
+            "Transactions after the recovery target are no longer in the cluster. The",
+            "previous data directory is kept on its host as data.before-restore-* until",
+            "you delete it. To undo a restore, use --latest --timeline with the timeline",
+            "that the cluster was on before.",
             "",
             "Examples:",
             "  matriarch restore pg-test --time '2026-01-02 03:04:05+00'",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         })
 final class RestoreCommand extends OperationCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
@@ -45,25 +45,28 @@ final class RestoreCommand extends OperationCommand {
 
     /** One of them. */
     static final class Target {
-        @Option(names = "--time", paramLabel = "TIME", description = "All that was committed by then; with its zone.")
+        @Option(
+                names = "--time",
+                paramLabel = "TIME",
+                description = "Recover up to this timestamp; include the time zone.")
         private @Nullable String time;
 
-        @Option(names = "--lsn", paramLabel = "LSN", description = "All that was written up to this position.")
+        @Option(names = "--lsn", paramLabel = "LSN", description = "Recover up to this WAL location.")
         private @Nullable String lsn;
 
-        @Option(names = "--xid", paramLabel = "XID", description = "All that was committed up to this transaction.")
+        @Option(names = "--xid", paramLabel = "XID", description = "Recover up to this transaction ID.")
         private @Nullable String xid;
 
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
-                description = "What was there at this restore point (pg_create_restore_point).")
+                description = "Recover up to this restore point (pg_create_restore_point).")
         private @Nullable String name;
 
-        @Option(names = "--immediate", description = "As early as the backup allows.")
+        @Option(names = "--immediate", description = "Stop as soon as the backup is consistent.")
         private boolean immediate;
 
-        @Option(names = "--latest", description = "As late as the archive allows.")
+        @Option(names = "--latest", description = "Recover to the end of the WAL archive.")
         private boolean latest;
 
         private String kind() {
@@ -80,7 +83,7 @@ final class RestoreCommand extends OperationCommand {
             } else if (immediate) {
                 return "immediate";
             }
-            throw new IllegalStateException("picocli lets nobody through without a target");
+            throw new IllegalStateException("picocli requires a recovery target");
         }
 
         private Optional<String> value() {
@@ -94,19 +97,20 @@ final class RestoreCommand extends OperationCommand {
     @Option(
             names = "--backup",
             paramLabel = "LABEL",
-            description = "Begin with this one, see matriarch backups; default: the last before the target.")
+            description = "Backup to restore, see matriarch backups (default: the latest before the target).")
     private @Nullable String backup;
 
-    @Option(names = "--timeline", paramLabel = "NUMBER", description = "Follow this history; default: the newest.")
+    @Option(names = "--timeline", paramLabel = "NUMBER", description = "Recovery target timeline (default: latest).")
     private @Nullable Integer timeline;
 
-    @Option(names = "--exclusive", description = "Stop just before the time, the position or the transaction.")
+    @Option(names = "--exclusive", description = "Stop just before the target time, LSN or transaction.")
     private boolean exclusive;
 
     @Option(
             names = "--instance",
             paramLabel = "INSTANCE",
-            description = "Where, and who leads afterwards; default: the leader, if it has backups.")
+            description =
+                    "Instance to restore on; it becomes the primary (default: the current primary, if it has backups).")
     private @Nullable InstanceId instance;
 
     RestoreCommand(Shell shell) {

@@ -8,11 +8,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "resume",
-        description = "Decide failovers again.",
+        description = "Resume automatic failover after pause.",
         footer = {"", "Examples:", "  matriarch resume pg-test"})
 final class ResumeCommand extends ClientCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 

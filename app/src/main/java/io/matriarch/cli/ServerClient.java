@@ -51,13 +51,14 @@ final class ServerClient {
         } catch (IllegalArgumentException malformed) {
             // The sentence below is for both.
         }
-        throw CliFailure.usage("%s='%s' is no URL such as %s".formatted(URL, url, DEFAULT_URL));
+        throw CliFailure.usage("%s='%s' is not a valid URL; expected e.g. %s".formatted(URL, url, DEFAULT_URL));
     }
 
     private static String sendable(String token) {
         if (!token.chars().allMatch(c -> c > ' ' && c < 127)) {
             throw CliFailure.usage(
-                    "%s has characters that no token has: spaces, line ends, or others".formatted(TOKEN));
+                    "%s contains invalid characters; a token is printable ASCII without spaces or line breaks"
+                            .formatted(TOKEN));
         }
         return token;
     }
@@ -152,37 +153,41 @@ final class ServerClient {
             return exchange.run();
         } catch (SocketTimeoutException late) {
             throw CliFailure.unreachable(
-                    "the server at %s has not answered in time; it is unknown what it has done".formatted(base));
+                    "request to %s timed out; the outcome is unknown, check matriarch events before retrying"
+                            .formatted(base));
         } catch (IOException broken) {
             throw CliFailure.unreachable(
-                    "the connection to %s broke off; it is unknown what the server has done".formatted(base));
+                    "connection to %s was lost; the outcome is unknown, check matriarch events before retrying"
+                            .formatted(base));
         }
     }
 
     private CliFailure unreachable() {
         return CliFailure.unreachable(
-                "no server answers at %s; start one with matriarch server, or set %s".formatted(base, URL));
+                "cannot connect to the server at %s; start it with matriarch server, or set %s".formatted(base, URL));
     }
 
     private static <T> T read(byte[] body, Class<T> type) {
         try {
             return JSON.readValue(body, type);
         } catch (IOException otherServer) {
-            throw CliFailure.failed("the answer is not from a Matriarch that this version understands");
+            throw CliFailure.failed(
+                    "cannot parse the response; check that MATRIARCH_URL points to a compatible Matriarch server");
         }
     }
 
     private static CliFailure failure(int status, byte[] body) {
         if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
             // Java keeps what this answer says to itself, where a body was sent that it cannot send again.
-            return CliFailure.failed("the server wants a token; set " + TOKEN);
+            return CliFailure.failed("the server requires a valid API token; set " + TOKEN);
         }
         return problem(body)
                 .map(problem -> problem.code().equals("server-not-ready")
                         ? CliFailure.unreachable("the server is not ready: " + problem.detail())
                         : CliFailure.failed(sentence(problem)))
                 .orElseGet(() -> CliFailure.failed(
-                        "HTTP status %d, and no reason that this version understands".formatted(status)));
+                        "unexpected response with HTTP status %d; check that MATRIARCH_URL points to a compatible Matriarch server"
+                                .formatted(status)));
     }
 
     /** Empty when another program than ours answers. */

@@ -8,8 +8,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "server",
-        description = "An orchestrator node: actors, HTTP API, journal. Runs until it is stopped.",
-        footer = {"", "Example:", "  matriarch server --config matriarch.conf"})
+        description = "Run an orchestrator with its HTTP API and journal, until stopped.",
+        footer = {"", "Examples:", "  matriarch server --config matriarch.conf"})
 final class ServerCommand implements Callable<Integer> {
 
     @Option(
@@ -19,7 +19,11 @@ final class ServerCommand implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // picocli looks at it
     private boolean help;
 
-    @Option(names = "--config", paramLabel = "FILE", required = false, description = "HOCON; the defaults when absent.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            required = false,
+            description = "Configuration file in HOCON (default: built-in settings).")
     private @Nullable Path config;
 
     private final Program program;

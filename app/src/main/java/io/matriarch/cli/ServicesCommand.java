@@ -11,20 +11,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "services",
-        description = "Show the services of a cluster: ports on every node, and where each leads now.",
+        description = "List the services of a cluster: their ports and the instances they route to.",
         footer = {
             "",
             "Examples:",
             "  matriarch services pg-test",
             "  matriarch services pg-test --output json",
-            "  psql 'host=10.10.10.12 port=5433 dbname=app user=app'    writes, whichever node leads"
+            "  psql 'host=10.10.10.12 port=5433 dbname=app user=app'    # reaches the primary through any host"
         })
 final class ServicesCommand extends ClientCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Whose services.")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     private @Nullable ClusterName cluster;
 
-    @Option(names = "--output", paramLabel = "table|json", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--output", paramLabel = "table|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private ListCommand.Output output = ListCommand.Output.table;
 
     ServicesCommand(Shell shell) {
@@ -42,7 +42,7 @@ final class ServicesCommand extends ClientCommand {
                     table.add(
                             service.service(),
                             Integer.toString(service.port()),
-                            service.leadsTo().isEmpty() ? "nobody" : String.join(", ", service.leadsTo()),
+                            service.leadsTo().isEmpty() ? "none" : String.join(", ", service.leadsTo()),
                             members(service),
                             service.check());
                 }

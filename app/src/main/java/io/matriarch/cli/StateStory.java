@@ -22,15 +22,15 @@ final class StateStory {
                         body.cluster(),
                         body.sequence(),
                         word(state.lifecycle()),
-                        state.paused() ? ", failovers paused" : "",
+                        state.paused() ? ", automatic failover paused" : "",
                         state.epoch()));
         lines.add(leader(state));
         state.change().map(StateStory::line).ifPresent(lines::add);
-        state.suspicion().ifPresent(suspicion -> lines.add("suspected since " + suspicion.since()));
+        state.suspicion().ifPresent(suspicion -> lines.add("primary suspected of failure since " + suspicion.since()));
         state.standstill()
-                .ifPresent(standstill -> lines.add("nothing is done since %s (%s): %s"
+                .ifPresent(standstill -> lines.add("failover blocked since %s (%s): %s"
                         .formatted(standstill.since(), standstill.code(), standstill.sentence())));
-        state.removal().ifPresent(removal -> lines.add("is being removed since %s".formatted(removal.startedAt())));
+        state.removal().ifPresent(removal -> lines.add("removal in progress since %s".formatted(removal.startedAt())));
         state.system().ifPresent(system -> lines.add("system identifier " + system));
         var settings = state.settings();
         lines.add("rto %s, rpo %s, port %d, roles %d, databases %d"
@@ -41,7 +41,7 @@ final class StateStory {
                         settings.roles().size(),
                         settings.databases().size()));
         if (state.isQuorum()) {
-            lines.add("each write is to be acknowledged by " + state.standbys());
+            lines.add("synchronous standbys: " + state.standbys());
         }
         lines.addAll(instances(state));
         return lines;
@@ -49,19 +49,19 @@ final class StateStory {
 
     private static String leader(ClusterState state) {
         return state.leader()
-                .map(leader -> "led by %s since %s, epoch %s, timeline %s"
+                .map(leader -> "primary %s since %s, epoch %s, timeline %s"
                         .formatted(leader.instance(), leader.since(), leader.epoch(), leader.timeline()))
-                .orElse("led by nobody");
+                .orElse("no primary");
     }
 
     private static String line(LeadershipChange change) {
         var kind = switch (change) {
             case LeadershipChange.Bootstrap b -> "bootstrap of";
-            case LeadershipChange.Revocation r -> "revocation of";
+            case LeadershipChange.Revocation r -> "fencing of";
             case LeadershipChange.Failover f -> "failover to";
             case LeadershipChange.Switchover s -> "switchover to";
         };
-        return "%s %s under way since %s, epoch %s"
+        return "%s %s in progress since %s, epoch %s"
                 .formatted(kind, change.subject(), change.startedAt(), change.epoch());
     }
 

@@ -15,25 +15,28 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "switchover",
-        description = "Hand the lead over from a healthy leader; nothing is lost.",
+        description = "Switch the primary role to a replica, without data loss. Requires a healthy primary.",
         footer = {
             "",
             "Examples:",
             "  matriarch switchover pg-test",
             "  matriarch switchover pg-test --candidate pg-test-2",
             "",
-            "Waits up to 30 s for the candidate's copies of replication slots, and is refused if they are not ready then."
+            "Waits up to 30 s for the replication slots on the candidate to be synchronized, and is refused if they are not ready by then."
         })
 final class SwitchoverCommand extends OperationCommand {
 
     private static final Duration FOR_SLOTS = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(2);
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private ClusterName cluster;
 
-    @Option(names = "--candidate", paramLabel = "INSTANCE", description = "Who shall lead; default: the best.")
+    @Option(
+            names = "--candidate",
+            paramLabel = "INSTANCE",
+            description = "Replica to promote (default: the most advanced eligible replica).")
     private @Nullable InstanceId candidate;
 
     SwitchoverCommand(Shell shell) {

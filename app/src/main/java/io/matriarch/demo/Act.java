@@ -20,8 +20,8 @@ final class Act {
 
     private static final Duration LIMIT = Duration.ofSeconds(2 * DemoFiles.RTO_SECONDS + 60);
     private static final String WHY_WAIT =
-            "nobody here can see that host, and silence is no evidence: PostgreSQL there may still accept writes. It accepts"
-                    + " none once its lease in etcd has run out, so that moment is waited for, and no other.";
+            "the host is unreachable, but PostgreSQL may still be accepting writes there. It stops accepting"
+                    + " them before its etcd lease expires, so the failover waits for the lease to expire.";
 
     private static final Duration POLL = Duration.ofMillis(25);
 
@@ -77,7 +77,8 @@ final class Act {
             timeline.printUntil(sinceFault());
             if (sinceFault().compareTo(LIMIT) > 0) {
                 timeline.printAll();
-                throw new InstallationFailure("the cluster is not back after %s".formatted(Narrator.seconds(LIMIT)));
+                throw new InstallationFailure(
+                        "the cluster did not recover within %s".formatted(Narrator.seconds(LIMIT)));
             }
             stage.time().rest(POLL);
         }
@@ -91,17 +92,17 @@ final class Act {
         switch (fault) {
             case POSTMASTER -> {
                 var postmaster = stage.injection().postmaster(leader);
-                narrator.step("SIGKILL to the postmaster of the leader, %s (process %d); its agent lives"
+                narrator.step("killing the postmaster of primary %s (PID %d) with SIGKILL; its agent keeps running"
                         .formatted(leader.instance(), postmaster));
                 narrator.say("");
                 start = stage.time().now();
                 stage.injection().killPostmaster(postmaster);
             }
             case HOST -> {
-                narrator.step("the host of the leader, %s, dies: SIGKILL to all there is, sshd and agent too"
-                        .formatted(leader.instance()));
-                narrator.remark(
-                        "Unlike here, a host that is really gone sends no resets: its peers find out by silence.");
+                narrator.step(
+                        "simulating a host failure of primary %s: SIGKILL to all its processes, including sshd and the agent"
+                                .formatted(leader.instance()));
+                narrator.remark("A real host failure sends no TCP resets, so its peers would detect it by timeout.");
                 narrator.say("");
                 start = stage.time().now();
                 var killed = stage.injection().killHost(leader);
@@ -112,7 +113,7 @@ final class Act {
                         List.of());
             }
             case SWITCHOVER -> {
-                narrator.step("planned work: %s hands over, matriarch switchover %s"
+                narrator.step("planned switchover from %s: matriarch switchover %s"
                         .formatted(leader.instance(), DemoHosts.CLUSTER));
                 narrator.say("");
                 start = stage.time().now();
@@ -143,7 +144,7 @@ final class Act {
             isDecided = true;
         }
         if (event instanceof SwitchoverAbandoned abandoned) {
-            throw new InstallationFailure("the switchover was abandoned: " + abandoned.reason());
+            throw new InstallationFailure("the switchover was aborted: " + abandoned.reason());
         }
         if (event instanceof FailoverDeferred deferred && fault == Fault.HOST && !isExplained) {
             isExplained = true;
@@ -163,7 +164,7 @@ final class Act {
             }
             case LAST_WRITE ->
                 outage.ifPresent(interruption -> {
-                    tell(interruption.after(), "first acknowledged write after it");
+                    tell(interruption.after(), "first acknowledged write after the outage");
                     told = Told.FIRST_WRITE;
                 });
             case FIRST_WRITE -> {}
@@ -189,7 +190,10 @@ final class Act {
             isHealed = true;
             stage.injection().boot(leader);
             timeline.add(
-                    sinceFault(), "healed", "%s is up again: its sshd listens".formatted(leader.instance()), List.of());
+                    sinceFault(),
+                    "recovered",
+                    "host of %s is back up: sshd is listening".formatted(leader.instance()),
+                    List.of());
         }
     }
 

@@ -93,27 +93,27 @@ final class Demo {
             }
             narrator.say("");
             narrator.remark(
-                    "The crash hit a write that no standby had received yet. Promoting one could have lost a promise,");
-            narrator.remark("so PostgreSQL was restarted where it was, which takes longer. Once more, for a failover:");
+                    "The primary crashed with WAL that no standby had received. A promotion could have lost a commit,");
+            narrator.remark(
+                    "so PostgreSQL was restarted in place, which takes longer. Repeating the crash to show a failover:");
         }
     }
 
     private void introduce() {
-        narrator.say("Matriarch demo: %d PostgreSQL servers on this machine, as if each had a host of its own."
+        narrator.say("Matriarch demo: %d PostgreSQL servers on this machine, each on its own simulated host."
                 .formatted(nodes.size()));
-        narrator.say(
-                "Everything lies in %s; PostgreSQL runs as the user %s.".formatted(workplace.root(), account.name()));
+        narrator.say("Working directory: %s; PostgreSQL runs as user %s.".formatted(workplace.root(), account.name()));
         ports.surprises().forEach(narrator::say);
     }
 
     private void startEtcd() throws InterruptedException {
         narrator.step(
-                "etcd on 127.0.0.1:%d, which holds the lease: who may accept writes".formatted(ports.etcdClient()));
+                "starting etcd on 127.0.0.1:%d; it holds the leader key and its lease".formatted(ports.etcdClient()));
         new Etcd(children, programs, account, workplace, List.of(DemoFiles.etcd(ports)), time).start();
     }
 
     private Injection bootHosts() throws InterruptedException {
-        narrator.step("sshd on %s, port %d: the only way to the hosts, with host keys that are verified"
+        narrator.step("starting sshd on %s, port %d; the orchestrator manages the hosts over SSH and verifies host keys"
                 .formatted(nodes.stream().map(Host::address).collect(Collectors.joining(", ")), ports.ssh()));
         var sshd = new Sshd(children, programs, account, workplace, ports.ssh(), time);
         sshd.prepare(nodes);
@@ -125,7 +125,7 @@ final class Demo {
     }
 
     private Api startOrchestrator() throws InterruptedException {
-        narrator.step("matriarch server --config %s: decides, and writes down why before it acts"
+        narrator.step("matriarch server --config %s: the orchestrator journals each decision before acting on it"
                 .formatted(workplace.configuration()));
         workplace.write(workplace.configuration(), DemoFiles.configuration(workplace, account, ports, javaForAgents()));
         var api = teardown.closing(new Api(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER));
@@ -140,7 +140,7 @@ final class Demo {
     }
 
     private void applyInventory(Api api) throws InterruptedException {
-        narrator.step("matriarch apply %s: from empty hosts to a cluster, over SSH".formatted(workplace.inventory()));
+        narrator.step("matriarch apply %s: creating the cluster on empty hosts".formatted(workplace.inventory()));
         var inventory = DemoFiles.inventory(nodes, ports);
         workplace.write(workplace.inventory(), inventory);
         api.apply(workplace.inventory().toString(), inventory)
@@ -148,14 +148,14 @@ final class Demo {
                 .forEach(step -> narrator.remark(step.sentence()));
         var progress = new BuildProgress(api, narrator);
         if (!time.await(BUILD_LIMIT, progress::tellWhetherDone)) {
-            throw new InstallationFailure("the cluster is not up after " + Narrator.seconds(BUILD_LIMIT));
+            throw new InstallationFailure("the cluster did not start within " + Narrator.seconds(BUILD_LIMIT));
         }
         narrator.step("matriarch list");
         showTable(api);
     }
 
     private Stage startClient(Api api, Injection injection) {
-        narrator.step("a client begins to write a row every 10 ms to whoever accepts writes");
+        narrator.step("starting a client that inserts a row on the primary every 10 ms");
         var log = new WriteLog();
         var client = teardown.closing(new WritingClient(new Login(ports.postgres()), nodes, log, time));
         var stage = new Stage(nodes, api, client, log, injection, narrator, time);
@@ -190,7 +190,7 @@ final class Demo {
     private static String sentence(Interruption interruption) {
         var millis = interruption.duration().toMillis();
         return interruption.isChangeOfLeader()
-                ? "client: %s acknowledges, %,d ms after %s"
+                ? "client: writes resumed on %s, %,d ms after the last write on %s"
                         .formatted(
                                 interruption.after().instance(),
                                 millis,
@@ -204,7 +204,7 @@ final class Demo {
                 ? "./matriarch"
                 : "MATRIARCH_URL=http://127.0.0.1:%d ./matriarch".formatted(ports.http());
         narrator.say("");
-        narrator.say("It runs until Ctrl-C, and so does the client. Try in another terminal:");
+        narrator.say("The cluster and the client run until Ctrl-C. Try these in another terminal:");
         narrator.say("");
         for (var command :
                 List.of("list", "events pg-demo --follow", "switchover pg-demo", "replay pg-demo --verify")) {

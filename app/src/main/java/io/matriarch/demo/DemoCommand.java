@@ -21,19 +21,26 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Show a failover on this machine: etcd, sshd for every node, an orchestrator and PostgreSQL, all real and all on"
-                    + " loopback addresses; a client that writes all the time; a fault; and what it has cost.",
+            "Demonstrate a failover on this machine.",
+            "Starts etcd, sshd, an orchestrator and PostgreSQL on"
+                    + " loopback addresses, injects a fault while a client writes, and reports the outage and any lost"
+                    + " writes. Runs until Ctrl-C unless --once is given.",
         },
         footer = {
             "",
-            "Faults:",
-            "  postmaster  SIGKILL to the leader's postmaster",
-            "  host        SIGKILL to everything on the leader's node",
-            "  none        no fault, a planned switchover",
-            "  Without --fault: the postmaster, then a switchover.",
+            "Examples:",
+            "  matriarch demo",
+            "  matriarch demo --once --fault host",
+            "  matriarch demo --nodes 5 --fault none",
             "",
-            "Exit code with --once: 0 when no acknowledged write was lost, the outage kept within pg_rto and nothing is left;",
-            "else 1, and the logs are kept.",
+            "Faults:",
+            "  postmaster  SIGKILL to the primary's postmaster",
+            "  host        SIGKILL to all processes on the primary's host",
+            "  none        a planned switchover instead of a fault",
+            "  Without --fault: postmaster, then a switchover.",
+            "",
+            "With --once, exits with 0 if no acknowledged write was lost, the outage was within pg_rto and cleanup succeeded.",
+            "Otherwise it exits with 1 and keeps the logs.",
         })
 public final class DemoCommand implements Subcommand, Callable<Integer> {
 
@@ -47,13 +54,16 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // picocli looks at it
     private boolean help;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many, 2 to 9; default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Number of instances, 2 to 9 (default: ${DEFAULT-VALUE}).")
     private int count = 3;
 
-    @Option(names = "--fault", paramLabel = "none|postmaster|host", description = "What happens to the leader.")
+    @Option(names = "--fault", paramLabel = "none|postmaster|host", description = "Fault to inject on the primary.")
     private @Nullable FaultOption fault;
 
-    @Option(names = "--once", description = "Show it, tear everything down and leave nothing behind.")
+    @Option(names = "--once", description = "Run the demo once, clean up and exit.")
     private boolean once;
 
     @Spec
@@ -77,7 +87,7 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
         if (spec != null && (count < DemoHosts.FEWEST || count > DemoHosts.MOST)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--nodes %d: from %d to %d are possible".formatted(count, DemoHosts.FEWEST, DemoHosts.MOST));
+                    "--nodes %d: must be between %d and %d".formatted(count, DemoHosts.FEWEST, DemoHosts.MOST));
         }
         var time = Time.real();
         var narrator = new Narrator(new PrintWriter(System.out, true, StandardCharsets.UTF_8), time);
@@ -109,7 +119,13 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
                 demo.invite(stage);
                 demo.watch(stage);
             }
-            return good ? end(teardown, narrator) : giveUp("it did not go as promised", teardown, workplace, narrator);
+            return good
+                    ? end(teardown, narrator)
+                    : giveUp(
+                            "a write was lost, the outage exceeded pg_rto, or the journal replay differs; see above",
+                            teardown,
+                            workplace,
+                            narrator);
         } catch (InstallationFailure failure) {
             return giveUp(failure.sentence(), teardown, workplace, narrator);
         } catch (InterruptedException interrupted) {
@@ -119,13 +135,13 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
     }
 
     private static int end(Teardown teardown, Narrator narrator) {
-        narrator.step("everything is torn down");
+        narrator.step("cleaning up");
         var left = teardown.run(false);
         if (left.isEmpty()) {
-            narrator.remark("no process and no file is left");
+            narrator.remark("all processes stopped and all files removed");
             return DONE;
         }
-        left.forEach(thing -> narrator.remark("left: " + thing));
+        left.forEach(thing -> narrator.remark("not cleaned up: " + thing));
         return FAILED;
     }
 
@@ -133,9 +149,8 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
         narrator.say("");
         narrator.say("FAILED: " + reason);
         var left = teardown.run(true);
-        left.forEach(thing -> narrator.remark("left: " + thing));
-        narrator.say(
-                "The logs are kept in %s and in the instances' directories beside it.".formatted(workplace.logs()));
+        left.forEach(thing -> narrator.remark("not cleaned up: " + thing));
+        narrator.say("Logs are kept in %s and in the instance directories next to it.".formatted(workplace.logs()));
         return FAILED;
     }
 
@@ -144,8 +159,8 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
         narrator.silenceOthers();
         if (!teardown.isDone()) {
             narrator.say("");
-            narrator.say("Everything is torn down ...");
-            teardown.run(false).forEach(thing -> narrator.say("left: " + thing));
+            narrator.say("Cleaning up ...");
+            teardown.run(false).forEach(thing -> narrator.say("not cleaned up: " + thing));
         }
     }
 }

@@ -32,13 +32,13 @@ final class Injection {
     long postmaster(Host node) {
         var file = workplace.postmasterPid(node.instance());
         return NodeProcesses.postmaster(file)
-                .orElseThrow(() -> new InstallationFailure("%s does not say who the postmaster is".formatted(file)));
+                .orElseThrow(() -> new InstallationFailure("cannot read the postmaster PID from %s".formatted(file)));
     }
 
     void killPostmaster(long postmaster) {
         var killed = ProcessHandle.of(postmaster).map(ProcessHandle::destroyForcibly);
         if (!killed.orElse(false)) {
-            throw new InstallationFailure("the postmaster, process %d, could not be killed".formatted(postmaster));
+            throw new InstallationFailure("cannot kill the postmaster (PID %d)".formatted(postmaster));
         }
     }
 

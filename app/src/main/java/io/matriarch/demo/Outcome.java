@@ -20,7 +20,7 @@ record Outcome(Fault fault, Interruption outage, int acknowledged, int lost, Ver
     static Outcome of(Fault fault, long nanos, Stage stage) {
         var outage = stage.log()
                 .outageAfter(nanos)
-                .orElseThrow(() -> new InstallationFailure("the client has not noticed anything"));
+                .orElseThrow(() -> new InstallationFailure("the client saw no outage after the fault"));
         var promised = stage.log().numbers();
         var present = stage.client().rowsOn(stage.node(outage.after().instance()));
         return new Outcome(
@@ -56,15 +56,15 @@ record Outcome(Fault fault, Interruption outage, int acknowledged, int lost, Ver
         return List.of(
                 line(
                         "outage seen by the client",
-                        "%,d ms, of %,d ms that pg_rto allows"
+                        "%,d ms (pg_rto: %,d ms)"
                                 .formatted(outage.duration().toMillis(), DemoFiles.RTO_SECONDS * 1_000)),
                 line("acknowledged writes", "%,d, lost: %d".formatted(acknowledged, lost)),
                 line(
                         "replay --verify",
                         verification.holds()
-                                ? "holds: %d events replayed give the state the cluster lives by"
+                                ? "verified: the live state matches the replay of %d events"
                                         .formatted(verification.sequence())
-                                : "DOES NOT HOLD: " + verification.differences()));
+                                : "MISMATCH: " + verification.differences()));
     }
 
     private static String line(String what, String value) {

@@ -57,7 +57,7 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
                         around.higher() == 0
                                 ? List.<String>of()
                                 : List.of(
-                                        "not all of their usual ports are free: services, poolers and metrics, each %d higher"
+                                        "some default ports are in use: the ports of services, poolers and exporters are raised by %d"
                                                 .formatted(around.higher())))
                 .flatMap(List::stream)
                 .toList();
@@ -66,7 +66,7 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
     private static List<String> surprise(String what, int usual, int chosen) {
         return usual == chosen
                 ? List.of()
-                : List.of("not on the usual port %d, which is taken: %s, on %d".formatted(usual, what, chosen));
+                : List.of("default port %d is in use: using another for %s, port %d".formatted(usual, what, chosen));
     }
 
     /** {@code wanted} when it is free on every address and not among {@code taken}, else one that is; it is taken then. */

@@ -34,7 +34,7 @@ record Stage(
         return api.cluster()
                 .leader()
                 .flatMap(this::node)
-                .orElseThrow(() -> new InstallationFailure("%s has no leader".formatted(DemoHosts.CLUSTER)));
+                .orElseThrow(() -> new InstallationFailure("%s has no primary".formatted(DemoHosts.CLUSTER)));
     }
 
     Host node(InstanceId instance) {

@@ -41,7 +41,7 @@ final class WritingClient implements AutoCloseable {
             statement.execute(TABLE);
         } catch (SQLException e) {
             throw new InstallationFailure(
-                    "the client cannot make its table on %s: %s".formatted(leader.instance(), e.getMessage()), e);
+                    "the client cannot create its table on %s: %s".formatted(leader.instance(), e.getMessage()), e);
         }
         for (var node : nodes) {
             Thread.ofPlatform().daemon().name("client-" + node.instance()).start(() -> work(node));
@@ -60,7 +60,7 @@ final class WritingClient implements AutoCloseable {
             return numbers;
         } catch (SQLException e) {
             throw new InstallationFailure(
-                    "the rows on %s cannot be counted: %s".formatted(node.instance(), e.getMessage()), e);
+                    "cannot count the rows on %s: %s".formatted(node.instance(), e.getMessage()), e);
         }
     }
 

@@ -100,7 +100,7 @@ class CommandLineTest {
                     "MATRIARCH_URL", "http://127.0.0.1:" + other.getAddress().getPort());
             assertThat(matriarch("list").err())
                     .isEqualToIgnoringNewLines(
-                            "matriarch: HTTP status 503, and no reason that this version understands");
+                            "matriarch: unexpected response with HTTP status 503; check that MATRIARCH_URL points to a compatible Matriarch server");
         } finally {
             other.stop(0);
         }
@@ -296,7 +296,7 @@ class CommandLineTest {
         restartBegins();
         var result = matriarch("restart", "pg-test", "pg-test-2", "--timeout", "5s");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("has not ended after 5.000 s", "matriarch events pg-test");
+        assertThat(result.err()).contains("did not finish within 5.000 s", "matriarch events pg-test");
         assertThat(matriarch("reinit", "pg-test", "pg-test-2", "--no-wait").exitCode())
                 .isZero();
     }
@@ -342,18 +342,18 @@ class CommandLineTest {
     @Test
     void replaysAndVerifies() {
         assertThat(matriarch("replay", "pg-test").out())
-                .contains("pg-test after event 5: managed, epoch 1", "led by pg-test-1", "pg-test-2");
-        assertThat(matriarch("replay", "pg-test", "--at", "4").out()).contains("bootstrap of pg-test-1 under way");
+                .contains("pg-test after event 5: managed, epoch 1", "primary pg-test-1", "pg-test-2");
+        assertThat(matriarch("replay", "pg-test", "--at", "4").out()).contains("bootstrap of pg-test-1 in progress");
         assertThat(matriarch("replay", "pg-test", "--at", "2026-01-01T00:00:00Z", "--output", "json")
                         .out())
                 .contains("\"sequence\" : 3");
-        assertThat(matriarch("replay", "pg-test", "--verify").out()).contains("holds");
+        assertThat(matriarch("replay", "pg-test", "--verify").out()).contains("verified");
 
         api.clusters.pretend(ClusterState.unknown(TestApi.CLUSTER));
         var result = matriarch("replay", "pg-test", "--verify");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.out()).contains("/state/lifecycle: live");
-        assertThat(result.err()).contains("is not what its 5 events tell");
+        assertThat(result.err()).contains("differs from the replay of its 5 events");
     }
 
     @Test
@@ -369,8 +369,8 @@ class CommandLineTest {
         var result = matriarch("apply", inventory().toString());
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out())
-                .contains("+ pg-new: build the cluster: pg-new-1 on 10.10.10.11 (primary)")
-                .contains("unknown and kept: pg_frobnicate")
+                .contains("+ pg-new: create the cluster: pg-new-1 on 10.10.10.11 (primary)")
+                .contains("unknown keys, ignored: pg_frobnicate")
                 .contains("pg-new-1  replica connecting")
                 .contains("pg-new-1  leader initializing")
                 .contains("pg-new-1  leader running")
@@ -397,7 +397,10 @@ class CommandLineTest {
         var result = matriarch("apply", inventory().toString());
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err())
-                .contains("not all is as declared", "database app: role \"nobody\" does not exist", "tries again");
+                .contains(
+                        "some declared objects could not be applied",
+                        "database app: role \"nobody\" does not exist",
+                        "retries");
     }
 
     @Test
@@ -406,7 +409,7 @@ class CommandLineTest {
         api.clusters.lack(new Shortfall("extension postgis in app: it is not available", true));
         var result = matriarch("apply", inventory().toString());
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("for want of software on the host: extension postgis in app");
+        assertThat(result.out()).contains("required software is not installed on the host: extension postgis in app");
     }
 
     /** Whatever is applied, its one instance is well at once. */
@@ -430,14 +433,14 @@ class CommandLineTest {
         api.clusters.show(cluster, TestApi.row(cluster.instance(1), "10.10.10.11", "replica", "connecting"));
         var result = matriarch("apply", inventory().toString(), "--timeout", "20s");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("pg-new-1 is connecting", "the server goes on");
+        assertThat(result.err()).contains("pg-new-1 is connecting", "the operation continues on the server");
     }
 
     @Test
     void onlyPrintsThePlanOnADryRun() throws Exception {
         var result = matriarch("apply", inventory().toString(), "--dry-run");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).contains("build the cluster", "nothing was changed");
+        assertThat(result.out()).contains("create the cluster", "dry run: nothing was changed");
         assertThat(api.clusters.commands()).isEmpty();
     }
 
@@ -473,15 +476,15 @@ class CommandLineTest {
 
     @Test
     void namesTheFileThatCannotBeRead() throws Exception {
-        assertThat(matriarch("apply", "/nowhere/x.yml").err()).contains("there is no file /nowhere/x.yml");
+        assertThat(matriarch("apply", "/nowhere/x.yml").err()).contains("file not found: /nowhere/x.yml");
         assertThat(matriarch("apply", directory.toString()).err()).contains(directory + " is a directory");
         var binary = directory.resolve("binary.yml");
         Files.write(binary, new byte[] {(byte) 0xff, (byte) 0xfe, 0});
-        assertThat(matriarch("apply", binary.toString()).err()).contains("no text in UTF-8");
+        assertThat(matriarch("apply", binary.toString()).err()).contains("not valid UTF-8 text");
         var huge = directory.resolve("huge.yml");
         Files.write(huge, new byte[9 << 20]);
         assertThat(matriarch("apply", huge.toString()).exitCode()).isEqualTo(1);
-        assertThat(matriarch("apply", huge.toString()).err()).contains("huge.yml has 9437184 bytes");
+        assertThat(matriarch("apply", huge.toString()).err()).contains("huge.yml is too large: 9437184 bytes");
     }
 
     @ParameterizedTest
@@ -524,12 +527,12 @@ class CommandLineTest {
                 mine, inventory.replace("pg_frobnicate: 7", "pg_databases: [{ name: shop, baseline: shop.sql }]"));
         var sent = matriarch("apply", mine.toString(), "--dry-run");
         assertThat(sent.exitCode()).as(sent.err()).isZero();
-        assertThat(sent.out() + sent.err()).doesNotContain("the database begins without it");
+        assertThat(sent.out() + sent.err()).doesNotContain("the database is created without a baseline");
         Files.writeString(
                 mine,
                 inventory.replace("pg_frobnicate: 7", "pg_databases: [{ name: shop, baseline: ../foreign.sql }]"));
         var left = matriarch("apply", mine.toString(), "--dry-run");
-        assertThat(left.out() + left.err()).contains("the database begins without it");
+        assertThat(left.out() + left.err()).contains("the database is created without a baseline");
     }
 
     private Path inventory() throws Exception {

@@ -37,6 +37,6 @@ final class PortsTest {
         assertThat(new Ports(5432, 8008, 2222, 7400, 2379, 1, 2, new PortsAround(0)).surprises())
                 .isEmpty();
         assertThat(new Ports(40_001, 8008, 2222, 7400, 2379, 1, 2, new PortsAround(0)).surprises())
-                .containsExactly("not on the usual port 5432, which is taken: PostgreSQL, on 40001");
+                .containsExactly("default port 5432 is in use: using another for PostgreSQL, port 40001");
     }
 }

@@ -26,7 +26,11 @@ final class DemoIT {
         var said = rest(demo);
 
         assertThat(demo.waitFor()).as(said).isZero();
-        assertThat(said).contains("lost: 0", "replay --verify              holds", "no process and no file is left");
+        assertThat(said)
+                .contains(
+                        "lost: 0",
+                        "replay --verify              verified",
+                        "all processes stopped and all files removed");
         assertThat(leftBy(demo)).isEmpty();
     }
 
@@ -35,7 +39,7 @@ final class DemoIT {
         var demo = start();
         var said = new StringBuilder();
         try (var lines = demo.inputReader(StandardCharsets.UTF_8)) {
-            readUntil("from empty hosts to a cluster", lines, said);
+            readUntil("creating the cluster on empty hosts", lines, said);
             interrupt(demo);
             lines.lines().forEach(line -> said.append(line).append('\n'));
         }

@@ -166,7 +166,7 @@ final class InstallationIT {
         var applied = demo.run("apply", inventory.toString());
         assertThat(applied.exit()).as(applied.out()).isZero();
         assertThat(applied.out())
-                .contains("on " + one + " alone change pg_parameters.shared_buffers")
+                .contains("on " + one + " only, change pg_parameters.shared_buffers")
                 .containsPattern("restarted for that: " + one + "\\s");
         eventually(() -> settings(host).equals("80MB 5MB 123"));
         assertThat(settings(other)).isEqualTo(usual);

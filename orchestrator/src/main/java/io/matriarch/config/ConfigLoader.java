@@ -30,8 +30,7 @@ public final class ConfigLoader {
      */
     public static ConfigReading load(Path file, Map<String, String> environment) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            return new Invalid(List.of(
-                    new ConfigError(file.toString(), "", 0, "", "there is no such file, or it may not be read")));
+            return new Invalid(List.of(new ConfigError(file.toString(), "", 0, "", "file not found or not readable")));
         }
         try {
             var options = ConfigParseOptions.defaults().setAllowMissing(false);
@@ -85,7 +84,7 @@ public final class ConfigLoader {
             refuseUnknown(file, "", ours, knownKeys(), errors);
         } else if (given.root().containsKey(ROOT)) {
             return new Invalid(
-                    List.of(new ConfigError(file, ROOT, 0, "", "an object: matriarch { http { ... } ... }")));
+                    List.of(new ConfigError(file, ROOT, 0, "", "expected an object: matriarch { http { ... } ... }")));
         }
         var ours = given.hasPath(ROOT) ? given.getConfig(ROOT) : ConfigFactory.empty();
         var config = new ConfigReader(new SettingReader(file, ours, reference(), errors), environment).read();
@@ -101,14 +100,18 @@ public final class ConfigLoader {
                 refuseUnknown(file, key + ".", inner, known, errors);
             } else if (isGroup) {
                 errors.add(new ConfigError(
-                        file, ROOT + "." + key, line(value.origin().lineNumber()), "", "an object of settings"));
+                        file,
+                        ROOT + "." + key,
+                        line(value.origin().lineNumber()),
+                        "",
+                        "expected an object of settings"));
             } else if (!known.contains(key)) {
                 errors.add(new ConfigError(
                         file,
                         ROOT + "." + key,
                         line(value.origin().lineNumber()),
                         "",
-                        "there is no such setting" + NearMiss.question(key, known)));
+                        "unknown setting" + NearMiss.question(key, known)));
             }
         });
     }
@@ -122,6 +125,6 @@ public final class ConfigLoader {
         var line = e.origin() == null ? 0 : line(e.origin().lineNumber());
         var message =
                 String.valueOf(e.getMessage()).lines().findFirst().orElse("").replaceAll("'.*'", "'...'");
-        return new Invalid(List.of(new ConfigError(file, "", line, "", "cannot be read: " + message)));
+        return new Invalid(List.of(new ConfigError(file, "", line, "", "cannot parse the file: " + message)));
     }
 }

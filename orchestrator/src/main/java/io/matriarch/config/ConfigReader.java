@@ -29,9 +29,9 @@ final class ConfigReader {
     private static final String TOKEN_SHAPE = "[\\x21-\\x7E]{1,512}";
     private static final String TOKEN_RULE = "1 to 512 printable characters without spaces";
     private static final String NODE_PATH_RULE =
-            "an absolute path on the nodes, of letters, digits and . _ - only, without ..";
+            "an absolute path on the database hosts, with only letters, digits and . _ -, and without ..";
 
-    private static final String CERTIFICATES_RULE = "a file with certificates in PEM";
+    private static final String CERTIFICATES_RULE = "a PEM file with certificates";
 
     private final SettingReader settings;
     private final Map<String, String> environment;
@@ -59,7 +59,8 @@ final class ConfigReader {
                         .orElse(data.resolve("hosts"))),
                 new Cluster(
                         settings.required("cluster.listen", Listen.RULE, Listen::parse),
-                        settings.list("cluster.seeds", "a list of addresses with ports: host:25520", Listen::parse)));
+                        settings.list(
+                                "cluster.seeds", "a list of host:port addresses, such as host:25520", Listen::parse)));
         refuseAnOpenApi(config);
         refuseAJournalThatOthersCannotShare(config);
         return config;
@@ -74,7 +75,7 @@ final class ConfigReader {
     private Optional<Secret> tokenOfEnvironment() {
         var token = Optional.ofNullable(environment.get(TOKEN_VARIABLE)).filter(text -> !text.isEmpty());
         if (token.filter(text -> !text.matches(TOKEN_SHAPE)).isPresent()) {
-            settings.refuse("http.token", "%s in the environment: %s".formatted(TOKEN_VARIABLE, TOKEN_RULE));
+            settings.refuse("http.token", "%s in the environment: expected %s".formatted(TOKEN_VARIABLE, TOKEN_RULE));
         }
         return token.map(Secret::new);
     }
@@ -83,7 +84,7 @@ final class ConfigReader {
         return new Journal(
                 settings.required(
                         "journal.url",
-                        "jdbc:h2:... or jdbc:postgresql://..., without a password: that goes into journal.password",
+                        "jdbc:h2:... or jdbc:postgresql://..., without a password (use journal.password)",
                         this::journalUrl),
                 settings.optional("journal.user", "a name", text -> SettingReader.matching(text, ".{1,256}")),
                 settings.secret("journal.password", "text", "(?s).{0,1024}"));
@@ -101,15 +102,14 @@ final class ConfigReader {
                 settings.list("etcd.endpoints", "a list of URLs such as http://10.10.10.2:2379", this::endpoint);
         var authorities = settings.optional("etcd.ca-file", CERTIFICATES_RULE, this::certificates);
         var certificate = settings.optional("etcd.certificate-file", CERTIFICATES_RULE, this::certificates);
-        var key = settings.optional(
-                "etcd.key-file", "a file with a private key in PEM, without a password", this::privateKey);
+        var key = settings.optional("etcd.key-file", "a PEM file with an unencrypted private key", this::privateKey);
         var user = settings.optional("etcd.user", "a name", text -> SettingReader.matching(text, ".{1,256}"));
         var password = settings.secret("etcd.password", "text", "(?s).{1,1024}");
         refuseHalf("etcd.certificate-file", "etcd.key-file");
         refuseHalf("etcd.user", "etcd.password");
         if ((authorities.isPresent() || certificate.isPresent())
                 && endpoints.stream().anyMatch(url -> url.startsWith("http:"))) {
-            settings.refuse("etcd.endpoints", "each is https:// where there is a ca-file or a certificate-file");
+            settings.refuse("etcd.endpoints", "all endpoints must be https:// when ca-file or certificate-file is set");
         }
         return new Etcd(
                 endpoints,
@@ -148,7 +148,7 @@ final class ConfigReader {
     private void refuseHalf(String one, String other) {
         if (settings.isGiven(one) != settings.isGiven(other)) {
             var alone = settings.isGiven(one);
-            settings.refuse(alone ? one : other, "goes with %s".formatted(alone ? other : one));
+            settings.refuse(alone ? one : other, "requires %s".formatted(alone ? other : one));
         }
     }
 
@@ -168,14 +168,12 @@ final class ConfigReader {
     private Ssh ssh() {
         return new Ssh(
                 settings.required(
-                        "ssh.user",
-                        "the name of an OS user",
-                        text -> SettingReader.matching(text, "[a-z_][a-z0-9_-]{0,31}")),
+                        "ssh.user", "an OS user name", text -> SettingReader.matching(text, "[a-z_][a-z0-9_-]{0,31}")),
                 settings.required("ssh.port", "a port from 1 to 65535", text -> SettingReader.integer(text, 1, 65_535)),
-                settings.optional("ssh.identity-file", "a private key that may be read", this::readableFile),
+                settings.optional("ssh.identity-file", "a readable private key file", this::readableFile),
                 knownHosts(),
                 settings.secret("ssh.identity-passphrase", "text", "(?s).{1,1024}"),
-                settings.optional("ssh.agent-socket", "the path of an ssh-agent's socket", this::path)
+                settings.optional("ssh.agent-socket", "the path of an ssh-agent socket", this::path)
                         .or(() -> Optional.ofNullable(environment.get("SSH_AUTH_SOCK"))
                                 .filter(text -> !text.isEmpty())
                                 .map(Path::of)),
@@ -197,9 +195,7 @@ final class ConfigReader {
     private Path knownHosts() {
         var key = "ssh.known-hosts";
         return settings.optional(
-                        key,
-                        "a file in the format of known_hosts that may be read",
-                        settings.isGiven(key) ? this::readableFile : this::path)
+                        key, "a readable known_hosts file", settings.isGiven(key) ? this::readableFile : this::path)
                 .orElse(Path.of(""));
     }
 
@@ -231,7 +227,7 @@ final class ConfigReader {
         if (!config.http().listen().isLoopback() && config.http().token().isEmpty()) {
             settings.refuse(
                     "http.listen",
-                    "anything but loopback needs http.token (or %s in the environment)".formatted(TOKEN_VARIABLE));
+                    "a non-loopback address requires http.token (or %s in the environment)".formatted(TOKEN_VARIABLE));
         }
     }
 
@@ -240,7 +236,8 @@ final class ConfigReader {
                 .anyMatch(seed -> !seed.equals(config.cluster().listen()));
         if (others && config.journal().url().startsWith("jdbc:h2:")) {
             settings.refuse(
-                    "journal.url", "several orchestrators (cluster.seeds) share a journal: jdbc:postgresql://...");
+                    "journal.url",
+                    "several orchestrators (cluster.seeds) require a shared journal: jdbc:postgresql://...");
         }
     }
 }

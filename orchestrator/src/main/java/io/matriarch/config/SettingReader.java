@@ -57,7 +57,7 @@ final class SettingReader {
         try {
             return Optional.of(read.apply(given.getString(key)));
         } catch (ConfigException.WrongType | IllegalArgumentException notThat) {
-            refuse(key, rule);
+            refuse(key, "expected " + rule);
             return Optional.empty();
         }
     }
@@ -77,7 +77,7 @@ final class SettingReader {
         try {
             return source.getStringList(key).stream().map(read).toList();
         } catch (ConfigException.WrongType | IllegalArgumentException notThat) {
-            refuse(key, rule);
+            refuse(key, "expected " + rule);
             return List.of();
         }
     }

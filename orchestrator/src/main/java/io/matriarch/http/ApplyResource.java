@@ -172,7 +172,7 @@ final class ApplyResource {
                                 "adjusted",
                                 "all.children",
                                 0,
-                                "there is no group etcd, and matriarch.etcd.endpoints is not set: each host is expected to have etcd itself, on port 2379"));
+                                "the inventory has no group etcd and matriarch.etcd.endpoints is not set; assuming etcd runs on each database host, port 2379"));
     }
 
     /** Which cluster each node belongs to. */
@@ -191,8 +191,8 @@ final class ApplyResource {
         return new Rejection(
                 Fault.INVALID_INVENTORY,
                 errors.size() == 1
-                        ? "the inventory is refused for one reason; nothing was changed"
-                        : "the inventory is refused for %d reasons; nothing was changed".formatted(errors.size()),
+                        ? "the inventory has 1 error; nothing was changed"
+                        : "the inventory has %d errors; nothing was changed".formatted(errors.size()),
                 errors.stream().map(ApplyResource::violation).toList());
     }
 
@@ -246,7 +246,9 @@ final class ApplyResource {
             var others = answers.keySet().stream().map(ClusterName::value).collect(Collectors.joining(", "));
             throw new Rejection(
                     Fault.APPLY_REFUSED,
-                    others.isEmpty() ? "no cluster has accepted it" : "only these clusters have accepted it: " + others,
+                    others.isEmpty()
+                            ? "the inventory was not applied to any cluster"
+                            : "the inventory was applied only to: " + others,
                     refusals);
         }
         return answers;
@@ -302,14 +304,11 @@ final class ApplyResource {
                     steps,
                     cluster,
                     DRIFT,
-                    "the declared password of %s is not acted on: the cluster keeps the one that it was built with"
+                    "the declared password of %s is ignored: the cluster keeps the password it was created with"
                             .formatted(role))));
             drifts.forEach((cluster, drift) -> drift.problem()
-                    .ifPresent(why -> add(
-                            steps,
-                            cluster,
-                            DRIFT,
-                            "whether somebody has changed roles or databases by hand is not known: " + why)));
+                    .ifPresent(why ->
+                            add(steps, cluster, DRIFT, "cannot check roles and databases for manual changes: " + why)));
             return steps;
         }
 

@@ -49,7 +49,7 @@ final class AuditResource {
             return Instant.parse(at);
         } catch (DateTimeParseException neither) {
             throw Call.invalidParameter(
-                    "at", at, "a sequence number, or a time in ISO 8601 such as 2026-01-31T12:00:00Z");
+                    "at", at, "expected a sequence number, or an ISO 8601 time such as 2026-01-31T12:00:00Z");
         }
     }
 

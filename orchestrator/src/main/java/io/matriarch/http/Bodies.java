@@ -30,7 +30,7 @@ final class Bodies {
         try {
             var body = parsed(call.body().isEmpty() ? EMPTY_OBJECT : call.body().toArrayUnsafe(), type);
             if (body == null) {
-                throw invalid("", "an object is expected");
+                throw invalid("", "expected an object");
             }
             return body;
         } catch (UnrecognizedPropertyException unknown) {
@@ -38,8 +38,8 @@ final class Bodies {
             throw invalid(
                     pointer(unknown),
                     known == null || known.isEmpty()
-                            ? "the field is unknown; there are none here"
-                            : "the field is unknown; the fields here are "
+                            ? "unknown field; this request has no fields"
+                            : "unknown field; the valid fields are "
                                     + known.stream()
                                             .map(String::valueOf)
                                             .sorted()
@@ -47,17 +47,17 @@ final class Bodies {
         } catch (MismatchedInputException mismatch) {
             throw invalid(pointer(mismatch), expectation(mismatch));
         } catch (JsonMappingException mismatch) {
-            throw invalid(pointer(mismatch), "the value is not what is expected here");
+            throw invalid(pointer(mismatch), "invalid value");
         } catch (JsonProcessingException malformed) {
             var location = malformed.getLocation();
             throw new Rejection(
                     Fault.MALFORMED_JSON,
                     location == null
-                            ? "the body is not JSON"
-                            : "the body is not JSON: line %d, column %d"
+                            ? "the body is not valid JSON"
+                            : "the body is not valid JSON: line %d, column %d"
                                     .formatted(location.getLineNr(), location.getColumnNr()));
         } catch (IOException unreadable) {
-            throw new Rejection(Fault.MALFORMED_JSON, "the body is not JSON in UTF-8");
+            throw new Rejection(Fault.MALFORMED_JSON, "the body is not valid JSON in UTF-8");
         }
     }
 
@@ -94,15 +94,15 @@ final class Bodies {
     private static String expectation(MismatchedInputException mismatch) {
         var type = mismatch.getTargetType();
         if (type == null) {
-            return "the value is not what is expected here";
+            return "invalid value";
         } else if (type == String.class) {
-            return "a string is expected";
+            return "expected a string";
         } else if (type == boolean.class || type == Boolean.class) {
-            return "true or false is expected";
+            return "expected true or false";
         } else if (type == int.class || type == long.class) {
-            return "a whole number is expected";
+            return "expected an integer";
         }
-        return mismatch.getPath().isEmpty() ? "an object is expected" : "the value is not what is expected here";
+        return mismatch.getPath().isEmpty() ? "expected an object" : "invalid value";
     }
 
     private static String pointer(JsonMappingException where) {

@@ -48,7 +48,7 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
         try {
             id = InstanceId.parse(value);
         } catch (IllegalArgumentException invalid) {
-            throw invalidName("id", value, "an instance name is <cluster>-<seq>, such as pg-test-1");
+            throw invalidName("id", value, "an instance name must be <cluster>-<seq>, such as pg-test-1");
         }
         if (!id.cluster().equals(cluster)) {
             var refusal = new Refusal.NoSuchInstance(cluster, id);
@@ -77,8 +77,8 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
                         Shown.of(given.first()),
                         given.second(),
                         names.length == 0
-                                ? "there are no parameters here"
-                                : "the parameters here are " + String.join(", ", names));
+                                ? "this endpoint takes no query parameters"
+                                : "the valid parameters are " + String.join(", ", names));
             }
         }
         return this;
@@ -106,7 +106,7 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
         } catch (NumberFormatException noNumber) {
             // The sentence below is for both.
         }
-        throw invalidParameter(name, value, "a whole number from %d to %d".formatted(least, most));
+        throw invalidParameter(name, value, "expected an integer from %d to %d".formatted(least, most));
     }
 
     boolean flag(String name) {
@@ -114,7 +114,7 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
                 .map(value -> switch (value) {
                     case "true" -> true;
                     case "false" -> false;
-                    default -> throw invalidParameter(name, value, "true or false");
+                    default -> throw invalidParameter(name, value, "expected true or false");
                 })
                 .orElse(false);
     }
@@ -138,7 +138,7 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
         try {
             return request.getUri().query().toList();
         } catch (IllegalUriException malformed) {
-            throw new Rejection(Fault.MALFORMED_REQUEST, "the query of the URL cannot be read");
+            throw new Rejection(Fault.MALFORMED_REQUEST, "cannot parse the query string");
         }
     }
 }

@@ -127,7 +127,7 @@ final class CommandResource {
             case "full" -> BackupType.FULL;
             case "diff" -> BackupType.DIFF;
             case "incr" -> BackupType.INCR;
-            default -> throw Bodies.invalid("/type", "full, diff or incr");
+            default -> throw Bodies.invalid("/type", "expected full, diff or incr");
         };
     }
 
@@ -143,7 +143,7 @@ final class CommandResource {
         var id = checked("/seq", body.seq(), call.cluster()::instance);
         var address = checked("/address", body.address(), NodeAddress::new);
         if (!address.isOfOneMachine()) {
-            throw Bodies.invalid("/address", "the address of one machine; nobody has %s".formatted(address));
+            throw Bodies.invalid("/address", "expected the unicast address of a host, not %s".formatted(address));
         }
         return new ClusterCommand.AddInstance(new InstanceSpec(id, address, role));
     }
@@ -154,7 +154,8 @@ final class CommandResource {
             case "offline" -> DeclaredRole.OFFLINE;
             case "delayed" -> DeclaredRole.DELAYED;
             default ->
-                throw Bodies.invalid("/role", "replica, offline or delayed; who leads is found out, not declared");
+                throw Bodies.invalid(
+                        "/role", "expected replica, offline or delayed; an instance cannot be added as primary");
         };
     }
 

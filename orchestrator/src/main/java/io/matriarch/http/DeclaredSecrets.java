@@ -40,7 +40,7 @@ final class DeclaredSecrets {
                         declared.backupSecrets().cipher().filter(it -> isNew(cluster, SecretNames.BACKUP_CIPHER, it)))
                 .flatMap(Optional::stream)
                 .limit(1)
-                .map(_ -> "the repository of backups");
+                .map(_ -> "the backup repository");
         return Stream.concat(roles, backups).toList();
     }
 

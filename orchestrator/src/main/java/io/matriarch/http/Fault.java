@@ -13,35 +13,35 @@ import java.util.List;
  */
 record Fault(int status, String code, String title) {
 
-    static final Fault MALFORMED_REQUEST = new Fault(400, "malformed-request", "The request cannot be read");
-    static final Fault MALFORMED_JSON = new Fault(400, "malformed-json", "The body is not JSON");
-    static final Fault INVALID_NAME = new Fault(400, "invalid-name", "A name breaks the naming rules");
-    static final Fault INVALID_PARAMETER = new Fault(400, "invalid-parameter", "A query parameter or header is wrong");
-    static final Fault UNAUTHORIZED = new Fault(401, "unauthorized", "Credentials are needed");
-    static final Fault FOREIGN_ORIGIN = new Fault(403, "foreign-origin", "A web page of another site asks");
-    static final Fault NO_SUCH_RESOURCE = new Fault(404, "no-such-resource", "There is nothing at this path");
-    static final Fault NO_SUCH_CLUSTER = new Fault(404, "no-such-cluster", "There is no such cluster");
-    static final Fault METHOD_NOT_ALLOWED = new Fault(405, "method-not-allowed", "The resource has no such method");
-    static final Fault PRECONDITION_FAILED = new Fault(412, "precondition-failed", "The cluster has moved on");
-    static final Fault TOO_LARGE = new Fault(413, "too-large", "The request is too large");
+    static final Fault MALFORMED_REQUEST = new Fault(400, "malformed-request", "Malformed request");
+    static final Fault MALFORMED_JSON = new Fault(400, "malformed-json", "The body is not valid JSON");
+    static final Fault INVALID_NAME = new Fault(400, "invalid-name", "Invalid name");
+    static final Fault INVALID_PARAMETER = new Fault(400, "invalid-parameter", "Invalid query parameter or header");
+    static final Fault UNAUTHORIZED = new Fault(401, "unauthorized", "Authentication required");
+    static final Fault FOREIGN_ORIGIN = new Fault(403, "foreign-origin", "Cross-origin request rejected");
+    static final Fault NO_SUCH_RESOURCE = new Fault(404, "no-such-resource", "Resource not found");
+    static final Fault NO_SUCH_CLUSTER = new Fault(404, "no-such-cluster", "Cluster not found");
+    static final Fault METHOD_NOT_ALLOWED = new Fault(405, "method-not-allowed", "Method not allowed");
+    static final Fault PRECONDITION_FAILED = new Fault(412, "precondition-failed", "The cluster state has changed");
+    static final Fault TOO_LARGE = new Fault(413, "too-large", "Request too large");
     static final Fault UNSUPPORTED_MEDIA_TYPE =
-            new Fault(415, "unsupported-media-type", "The body has to be application/json");
-    static final Fault MISDIRECTED = new Fault(421, "misdirected", "The request is meant for another host");
-    static final Fault INVALID_BODY = new Fault(422, "invalid-body", "The body is not what is expected here");
-    static final Fault INVALID_INVENTORY = new Fault(422, "invalid-inventory", "The inventory is refused");
-    static final Fault APPLY_REFUSED = new Fault(409, "apply-refused", "A cluster refuses the inventory");
+            new Fault(415, "unsupported-media-type", "The body must be application/json");
+    static final Fault MISDIRECTED = new Fault(421, "misdirected", "Host header not allowed");
+    static final Fault INVALID_BODY = new Fault(422, "invalid-body", "Invalid request body");
+    static final Fault INVALID_INVENTORY = new Fault(422, "invalid-inventory", "Invalid inventory");
+    static final Fault APPLY_REFUSED = new Fault(409, "apply-refused", "A cluster refused the inventory");
     static final Fault KEY_REUSED =
-            new Fault(422, "idempotency-key-reused", "The idempotency key belongs to another request");
-    static final Fault INTERNAL = new Fault(500, "internal", "Something went wrong inside Matriarch");
+            new Fault(422, "idempotency-key-reused", "The idempotency key was used for another request");
+    static final Fault INTERNAL = new Fault(500, "internal", "Internal server error");
     static final Fault NOT_READY =
             new Fault(503, "server-not-ready", "Matriarch is starting or cannot reach its journal");
-    static final Fault TIMED_OUT = new Fault(504, "timed-out", "It is unknown whether this was carried out");
+    static final Fault TIMED_OUT = new Fault(504, "timed-out", "Timed out, outcome unknown");
 
     /** What a refused command is: something that is not there, or a conflict with what the cluster is now. */
     static Fault of(Refusal refusal) {
         return switch (refusal) {
             case Refusal.NoSuchCluster r -> NO_SUCH_CLUSTER;
-            case Refusal.NoSuchInstance r -> new Fault(404, r.code(), "There is no such instance");
+            case Refusal.NoSuchInstance r -> new Fault(404, r.code(), "Instance not found");
             case Refusal.AlreadyDeclared r -> conflict(r);
             case Refusal.NotReady r -> conflict(r);
             case Refusal.Busy r -> conflict(r);
@@ -56,7 +56,7 @@ record Fault(int status, String code, String title) {
     }
 
     private static Fault conflict(Refusal refusal) {
-        return new Fault(409, refusal.code(), "The command is refused");
+        return new Fault(409, refusal.code(), "Command refused");
     }
 
     Problem at(String path, String detail, List<Violation> violations) {

@@ -36,10 +36,11 @@ final class Guard {
         var token = settings.token();
         if (token.isEmpty() && !isOurs(host)) {
             throw new Rejection(
-                    Fault.MISDIRECTED, "'%s' is no name of this server's loopback".formatted(Shown.of(host)));
+                    Fault.MISDIRECTED,
+                    "Host header '%s' is not a loopback name of this server".formatted(Shown.of(host)));
         }
         if (isOfAnotherSite(request)) {
-            throw new Rejection(Fault.FOREIGN_ORIGIN, "web pages of other sites may not use this server");
+            throw new Rejection(Fault.FOREIGN_ORIGIN, "cross-origin requests from web pages are not allowed");
         }
         if (token.isPresent() && !OPEN.contains(request.getUri().getPathString()) && !shows(request, token.get())) {
             throw new Rejection(Fault.UNAUTHORIZED, "send the token as Authorization: Bearer");

@@ -22,7 +22,7 @@ public record HttpSettings(String host, int port, Optional<Secret> token) {
         Require.that(token.filter(secret -> secret.value().isBlank()).isEmpty(), "the token of the HTTP API is empty");
         Require.that(
                 token.isPresent() || isLoopback(host),
-                "the HTTP API would listen on %s for everybody: set matriarch.http.token, or listen on 127.0.0.1",
+                "the HTTP API would listen on %s without authentication; set matriarch.http.token, or listen on 127.0.0.1",
                 host);
     }
 

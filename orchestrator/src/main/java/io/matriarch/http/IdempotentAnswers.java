@@ -57,7 +57,7 @@ final class IdempotentAnswers {
         }
         if (earlier != null) {
             if (!earlier.fingerprint().equals(fingerprint)) {
-                throw new Rejection(Fault.KEY_REUSED, "this Idempotency-Key came with another request before");
+                throw new Rejection(Fault.KEY_REUSED, "this Idempotency-Key was already used for a different request");
             }
             return earlier.answer();
         }
@@ -112,7 +112,7 @@ final class IdempotentAnswers {
 
     private static String checked(String key) {
         if (key.isEmpty() || key.length() > 255 || !key.chars().allMatch(c -> c > ' ' && c < 127)) {
-            throw Call.invalidParameter(HEADER, key, "1 to 255 visible ASCII characters");
+            throw Call.invalidParameter(HEADER, key, "expected 1 to 255 visible ASCII characters");
         }
         return key;
     }

@@ -57,16 +57,16 @@ final class Metrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
         garbage.bindTo(registry);
         Gauge.builder("matriarch.clusters", () -> clusters)
-                .description("Clusters that are managed")
+                .description("Number of managed clusters")
                 .register(registry);
         instances = MultiGauge.builder("matriarch.instances")
-                .description("Instances by what they do now")
+                .description("Number of instances by state")
                 .register(registry);
         epochs = MultiGauge.builder("matriarch.epoch")
-                .description("The number of the leadership")
+                .description("Current leader epoch")
                 .register(registry);
         outages = MultiGauge.builder("matriarch.last.outage")
-                .description("How long writes were not possible at the last change of leader")
+                .description("Write outage of the last failover or switchover")
                 .baseUnit("seconds")
                 .register(registry);
     }
@@ -111,20 +111,15 @@ final class Metrics implements AutoCloseable {
     private JournalFigures count(ClusterName cluster, Tags tags) {
         var before = figures.get(cluster);
         if (before == null) {
-            counter("matriarch.failovers", "Failovers that ended with a new leader", cluster, tags, f -> f.failovers());
-            counter("matriarch.switchovers", "Planned changes of leader", cluster, tags, f -> f.switchovers());
+            counter("matriarch.failovers", "Completed failovers", cluster, tags, f -> f.failovers());
+            counter("matriarch.switchovers", "Completed switchovers", cluster, tags, f -> f.switchovers());
             counter(
                     "matriarch.failover.refusals",
-                    "Failovers that the policy may not do",
+                    "Failovers refused by the failover policy",
                     cluster,
                     tags,
                     f -> f.failoverRefusals());
-            counter(
-                    "matriarch.command.refusals",
-                    "Commands that were refused",
-                    cluster,
-                    tags,
-                    f -> f.commandRefusals());
+            counter("matriarch.command.refusals", "Refused commands", cluster, tags, f -> f.commandRefusals());
         }
         var now = (before == null ? JournalFigures.NONE : before).upToDate(log, cluster);
         figures.put(cluster, now);

@@ -33,7 +33,9 @@ final class ProbeResource {
 
     private CompletionStage<HttpResponse> readiness(Call call) {
         if (!ready.getAsBoolean()) {
-            throw new Rejection(Fault.NOT_READY, "the clusters are being recovered, or the journal cannot be reached");
+            throw new Rejection(
+                    Fault.NOT_READY,
+                    "cluster state is being recovered from the journal, or the journal is unreachable");
         }
         return done(Answers.text(200, "ready\n"));
     }

@@ -33,7 +33,7 @@ final class Rejection extends RuntimeException {
         var methods = List.copyOf(allowed);
         return new Rejection(
                 Fault.METHOD_NOT_ALLOWED,
-                "%s is not allowed here, only %s".formatted(method, String.join(", ", methods)),
+                "method %s is not allowed; use %s".formatted(method, String.join(", ", methods)),
                 List.of(),
                 methods);
     }

@@ -92,14 +92,16 @@ final class Router {
             captures.ifPresent(match -> allowed.add(route.method().name()));
         }
         if (allowed.isEmpty()) {
-            throw new Rejection(Fault.NO_SUCH_RESOURCE, "there is nothing at this path; see /v1/openapi.json");
+            throw new Rejection(Fault.NO_SUCH_RESOURCE, "unknown path; see /v1/openapi.json");
         }
         throw Rejection.ofMethod(request.method().name(), allowed);
     }
 
     private void requireReady() {
         if (!ready.getAsBoolean()) {
-            throw new Rejection(Fault.NOT_READY, "the clusters are being recovered, or the journal cannot be reached");
+            throw new Rejection(
+                    Fault.NOT_READY,
+                    "cluster state is being recovered from the journal, or the journal is unreachable");
         }
     }
 
@@ -123,12 +125,12 @@ final class Router {
 
     private static RuntimeException unreadBody(Route route, Throwable failure) {
         return failure instanceof TimeoutException
-                ? new Rejection(Fault.MALFORMED_REQUEST, "the body did not arrive within 30 s")
+                ? new Rejection(Fault.MALFORMED_REQUEST, "the request body was not received within 30 s")
                 : tooLarge(route.largestBody());
     }
 
     private static Rejection tooLarge(long largest) {
-        return new Rejection(Fault.TOO_LARGE, "the body is larger than the %d bytes allowed here".formatted(largest));
+        return new Rejection(Fault.TOO_LARGE, "the request body exceeds the limit of %d bytes".formatted(largest));
     }
 
     /**
@@ -152,11 +154,11 @@ final class Router {
             case TimeoutException late ->
                 Answers.problem(Fault.TIMED_OUT.at(
                         path,
-                        "the cluster has not answered; its events will tell whether this was carried out",
+                        "timed out waiting for the cluster; check its events to see whether the command was executed",
                         List.of()));
             default -> {
                 LOG.error("{} {} failed", request.method().name(), path, failure);
-                yield Answers.problem(Fault.INTERNAL.at(path, "see the server's log", List.of()));
+                yield Answers.problem(Fault.INTERNAL.at(path, "see the server log", List.of()));
             }
         };
     }

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 final class AccessLine {
 
     static final String RULE =
-            "a line of pg_hba.conf is a type, databases, users, a network unless the type is local, and one of the"
-                    + " methods trust, reject, scram-sha-256, md5, password, ident, peer, cert, pam, gss, ldap (without a password in it)";
+            "a pg_hba.conf line must have a type, databases, users, a network (unless the type is local) and one"
+                    + " of the methods trust, reject, scram-sha-256, md5, password, ident, peer, cert, pam, gss, ldap"
+                    + " (without a password option)";
 
     private static final List<String> TYPES =
             List.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");

@@ -25,16 +25,16 @@ final class AccessReader {
     /** The networks that {@code intra} stands for. */
     private static final String INTRANET = "node_firewall_intranet";
 
-    private static final String INTRANET_RULE = "node_firewall_intranet is a list of networks, such as 10.0.0.0/8";
+    private static final String INTRANET_RULE = "node_firewall_intranet must be a list of networks, such as 10.0.0.0/8";
 
     private static final String PASSWORD = "scram-sha-256";
     private static final List<String> OF_POOLER =
             List.of("trust", "reject", "md5", "password", PASSWORD, "peer", "cert");
     private static final String ADDRESS_RULE =
-            "addr is local, localhost, admin, infra, cluster, intra, world, an address or a network";
+            "addr must be local, localhost, admin, infra, cluster, intra, world, an address or a network";
     private static final String METHOD_RULE =
-            "auth is deny, trust, pwd, sha, md5, ssl, ssl-sha, ssl-md5, cert, os, ident or peer; peer needs addr local"
-                    + " or localhost, and cert one that is neither";
+            "auth must be deny, trust, pwd, sha, md5, ssl, ssl-sha, ssl-md5, cert, os, ident or peer; peer"
+                    + " requires addr local or localhost, cert requires any other addr";
 
     private final TypedReader reader;
     private final List<String> infra;
@@ -71,7 +71,7 @@ final class AccessReader {
                             at -> reader.findings()
                                     .adjusted(
                                             at,
-                                            "PgBouncer knows no groups of roles, and not all methods: such rules are left out"));
+                                            "PgBouncer does not support role groups or some authentication methods; such rules are skipped"));
         }
         return new AccessSpec(understood, all.exhaustive());
     }
@@ -86,7 +86,7 @@ final class AccessReader {
         var defaults = host.get(common);
         var rules = Stream.of(defaults, host.get(own))
                 .flatMap(Optional::stream)
-                .flatMap(value -> reader.list(value, "this is a list of rules").stream())
+                .flatMap(value -> reader.list(value, "must be a list of rules").stream())
                 .flatMap(item -> rule(item).stream())
                 .sorted(Comparator.comparing(Ordered::order))
                 .map(Ordered::rule)
@@ -129,8 +129,11 @@ final class AccessReader {
         }
         var rule = fields.get();
         var order = rule.get("order")
-                .flatMap(at ->
-                        reader.integer(at, 0, 1_000_000, "order is a number; rules with a lower one are tried first"))
+                .flatMap(at -> reader.integer(
+                        at,
+                        0,
+                        1_000_000,
+                        "order must be an integer from 0 to 1000000; rules with a lower order come first"))
                 .orElse(LAST);
         var title = rule.text("title").orElse("").replaceAll("\\s+", " ");
         var lines = rule.get("rules").isPresent() ? written(rule) : composed(rule);
@@ -140,7 +143,7 @@ final class AccessReader {
 
     /** Absent where the rule holds nowhere. */
     private Optional<Scope> scope(Value at) {
-        var rule = "role is common, primary, replica, offline or delayed";
+        var rule = "role must be common, primary, replica, offline or delayed";
         return reader.text(at, rule).flatMap(word -> switch (word) {
             case "common", "default" -> Optional.of(Scope.EVERYWHERE);
             case "primary" -> Optional.of(Scope.ON_THE_PRIMARY);
@@ -149,9 +152,7 @@ final class AccessReader {
             case "delayed" -> Optional.of(Scope.ON_DELAYED_INSTANCES);
             case "standby" -> {
                 reader.findings()
-                        .adjusted(
-                                at,
-                                "no instance here has pg_role standby, so this rule holds nowhere; standbys are replicas");
+                        .adjusted(at, "this rule applies to no instance: pg_role standby does not exist, use replica");
                 yield Optional.empty();
             }
             default -> reader.refuse(at, rule);
@@ -160,7 +161,7 @@ final class AccessReader {
 
     private List<Line> written(RecordFields rule) {
         var lines = new ArrayList<Line>();
-        for (var item : rule.list("rules", "rules is a list of lines as in pg_hba.conf")) {
+        for (var item : rule.list("rules", "rules must be a list of pg_hba.conf lines")) {
             reader.text(item, AccessLine.RULE)
                     .map(text -> text.replaceAll("\\s#.*$", "").strip())
                     .filter(text -> !text.isEmpty() && !text.startsWith("#"))
@@ -173,7 +174,7 @@ final class AccessReader {
     private List<Line> composed(RecordFields rule) {
         var place = rule.get("addr");
         if (place.isEmpty()) {
-            reader.refuse(rule.value(), "a rule has an addr, or rules with lines as in pg_hba.conf");
+            reader.refuse(rule.value(), "a rule must have either addr or rules (a list of pg_hba.conf lines)");
             return List.of();
         }
         var address = reader.text(place.get(), ADDRESS_RULE).orElse("world");
@@ -203,7 +204,7 @@ final class AccessReader {
     }
 
     private String names(RecordFields rule, String field) {
-        var names = "%s is a name, all, or several names separated by commas".formatted(field);
+        var names = "%s must be a name, a comma-separated list of names, or all".formatted(field);
         return rule.get(field)
                 .flatMap(at -> reader.text(at, names)
                         .map(this::userAlias)
@@ -247,7 +248,7 @@ final class AccessReader {
                         .flatMap(Value::text)
                         .flatMap(AccessLine::network)
                         .map(List::of)
-                        .orElseGet(() -> refused(at, "addr admin is the address in admin_ip, which is not there"));
+                        .orElseGet(() -> refused(at, "addr admin requires admin_ip, which is not set"));
             case "infra" ->
                 infra.stream().flatMap(one -> AccessLine.network(one).stream()).toList();
             case "cluster" -> List.of(Line.MEMBERS);

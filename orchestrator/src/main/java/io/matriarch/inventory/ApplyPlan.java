@@ -226,7 +226,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                 add(
                         declared.name().value(),
                         declared.name().value(),
-                        "the cluster is being removed; apply again after that");
+                        "the cluster is being removed; apply again when the removal has finished");
                 return;
             }
             for (var instance : declared.instances()) {
@@ -237,7 +237,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                     add(
                             instance.id().value(),
                             instance.role().name().toLowerCase(Locale.ROOT),
-                            "an instance of this role never leads, and this one does: switch over first");
+                            "this instance is the current primary, and this role is not eligible for promotion; run matriarch switchover first");
                 }
             }
             if (isThere(state) && state.system().isPresent()) {
@@ -263,15 +263,14 @@ public record ApplyPlan(List<PlanStep> steps) {
                 add(
                         path,
                         upstream.get().toString(),
-                        "the cluster has data of its own, so it cannot become a standby: remove it and build it anew");
+                        "an existing cluster cannot become a standby cluster; remove it and create it again");
             } else if (!upstream.equals(state.upstream())
                     && declared.ownPasswords().size() < OwnPasswords.KEYS.size()
                     && !nodes.contains(upstream.get().address())) {
                 add(
                         path,
                         upstream.get().toString(),
-                        "of a server that is in no cluster here, pg_dbsu_password and pg_replication_password have to be"
-                                + " declared: they come with the copy");
+                        "an external upstream requires pg_dbsu_password and pg_replication_password, because the roles are copied from it");
             }
         }
 
@@ -283,7 +282,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                 add(
                         "%s.%s".formatted(copy.name(), ReplicationRole.KEY),
                         declared.value(),
-                        "a copy has the roles of what it copies, and there it is " + present);
+                        "must match the replication role of the source cluster, which is " + present);
             }
         }
 
@@ -297,10 +296,11 @@ public record ApplyPlan(List<PlanStep> steps) {
                     .ifPresent(address -> add(
                             declared.id().value(),
                             declared.address().value(),
-                            "an instance keeps its node; this one is on %s: remove it first".formatted(address)));
+                            "an instance cannot move to another host; it is on %s, remove it first"
+                                    .formatted(address)));
             var tenant = tenants.get(declared.address());
             if (tenant != null && !tenant.equals(declared.id())) {
-                add(declared.id().value(), declared.address().value(), "the node runs %s already".formatted(tenant));
+                add(declared.id().value(), declared.address().value(), "this host already runs %s".formatted(tenant));
             }
         }
 
@@ -317,7 +317,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                     .forEach(difference -> add(
                             "%s.%s".formatted(name, difference.field()),
                             difference.declared(),
-                            "fixed when a cluster is built; this one has "
+                            "cannot be changed after the cluster is created; the current value is "
                                     + substitute
                                             .filter(_ -> difference.field().equals("pg_version"))
                                             .map(String::valueOf)
@@ -330,7 +330,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                 add(
                         name + ".etcd",
                         String.join(", ", declared),
-                        "a cluster that runs keeps its leases where they are, in %s: exchange the members of etcd one after the other"
+                        "a running cluster cannot move to another etcd cluster; it uses %s. Replace the etcd members one at a time"
                                 .formatted(String.join(", ", present)));
             }
         }

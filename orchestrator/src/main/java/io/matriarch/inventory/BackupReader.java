@@ -15,8 +15,7 @@ final class BackupReader {
     /** Whoever declares one of these has said whether there are backups. */
     static final List<String> DECISIVE = List.of("pgbackrest_enabled", "pgbackrest_method", "pgbackrest_repo");
 
-    private static final String REPOSITORIES =
-            "pgbackrest_repo is a mapping of repositories by name, each with its options";
+    private static final String REPOSITORIES = "pgbackrest_repo must be a mapping of repository names to their options";
 
     private final TypedReader reader;
 
@@ -28,7 +27,7 @@ final class BackupReader {
         var enabled = host.get("pgbackrest_enabled").flatMap(reader::bool);
         var repositories = host.get("pgbackrest_repo").flatMap(at -> reader.mapping(at, REPOSITORIES));
         var method = host.get("pgbackrest_method")
-                .flatMap(at -> reader.text(at, "pgbackrest_method is the name of a repository, such as local"));
+                .flatMap(at -> reader.text(at, "pgbackrest_method must be the name of a repository, such as local"));
         var schedule = schedule(host);
         var wanted = enabled.orElse(method.isPresent() || repositories.isPresent() || schedule.isPresent());
         if (!wanted) {
@@ -42,7 +41,7 @@ final class BackupReader {
         if (options.isEmpty() && !name.equals("local")) {
             host.get("pgbackrest_method")
                     .ifPresent(at -> reader.findings()
-                            .adjusted(at, "pgbackrest_repo says nothing of %s: no backups are taken".formatted(name)));
+                            .adjusted(at, "pgbackrest_repo does not define %s; no backups are taken".formatted(name)));
             return Optional.empty();
         }
         var first = host.get("pgbackrest_init_backup").flatMap(reader::bool).filter(wantsFirst -> !wantsFirst);
@@ -61,14 +60,13 @@ final class BackupReader {
      */
     private Optional<BackupSchedule> schedule(HostVariables host) {
         var key = host.get("pg_crontab").isPresent() ? "pg_crontab" : "node_crontab";
-        var rule = key + " is a list of lines as crontab(5) has them, such as 00 01 * * * pg-backup full";
+        var rule = key + " must be a list of crontab(5) lines, such as 00 01 * * * pg-backup full";
         var entries = new ArrayList<BackupSchedule.Entry>();
         for (var line : host.get(key).map(at -> reader.list(at, rule)).orElse(List.of())) {
             reader.text(line, rule).ifPresent(text -> {
                 var backup = Crontab.backup(text);
                 if (backup.isEmpty()) {
-                    reader.findings()
-                            .adjusted(line, "only backups are scheduled here (pg-backup): this line is not run");
+                    reader.findings().adjusted(line, "only pg-backup commands are scheduled; this line is ignored");
                 } else if (Crontab.isValid(backup.get().times())) {
                     entries.add(backup.get());
                 } else {

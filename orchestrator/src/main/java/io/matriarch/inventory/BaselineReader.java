@@ -24,16 +24,16 @@ final class BaselineReader {
     Optional<Secret> read(Value at) {
         var sql = reader.file(
                 at,
-                "a baseline is the name of a file",
-                "there is no such file in files/ beside the inventory, nor elsewhere below its directory: the database begins without it");
+                "baseline must be a file name",
+                "file not found in the inventory's directory or its files/ subdirectory; the database is created without a baseline");
         bytes += sql.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0);
         if (bytes > MOST_BYTES) {
             return reader.refuse(
-                    at, "the baselines of a cluster have at most %d KiB together".formatted(MOST_BYTES >> 10));
+                    at, "the baselines of a cluster must not exceed %d KiB in total".formatted(MOST_BYTES >> 10));
         }
         if (sql.filter(text -> OF_PSQL.matcher(text).find()).isPresent()) {
             return reader.refuse(
-                    at, "a baseline is plain SQL: no commands of psql, which begin with \\, and no COPY FROM stdin");
+                    at, "a baseline must be plain SQL, without psql meta-commands (\\) or COPY FROM stdin");
         }
         return sql.map(Secret::new);
     }

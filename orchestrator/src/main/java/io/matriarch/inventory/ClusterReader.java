@@ -74,7 +74,7 @@ final class ClusterReader {
         reader.findings()
                 .error(
                         host.get("pg_listen").orElse(host.where()),
-                        "the other nodes reach this one at %s, which is not listened to: add ${ip}, or say 0.0.0.0"
+                        "pg_listen must include the host's address %s, which the other instances connect to; add ${ip} or use 0.0.0.0"
                                 .formatted(address));
     }
 
@@ -86,7 +86,7 @@ final class ClusterReader {
                             host.where().path(),
                             host.where().line(),
                             host.host(),
-                            "one node has one name; this address also stands at " + before.path());
+                            "duplicate host: this address is also declared at " + before.path());
         }
     }
 
@@ -142,7 +142,7 @@ final class ClusterReader {
                     reader.findings()
                             .error(
                                     member.host().get("pg_seq").orElseThrow(),
-                                    "pg_seq is unique in its cluster; %s of %s is taken by %s"
+                                    "pg_seq must be unique in its cluster; %s in %s is already used by %s"
                                             .formatted(seq, name, before.host().host()));
                 }
             });
@@ -160,7 +160,7 @@ final class ClusterReader {
                 .forEach(second -> reader.findings()
                         .error(
                                 second.host().get("pg_role").orElseThrow(),
-                                "exactly one instance of a cluster is declared primary; %s has %s already"
+                                "a cluster must have exactly one instance with pg_role primary; %s already has %s"
                                         .formatted(
                                                 name,
                                                 primaries.getFirst().host().host())));
@@ -171,7 +171,8 @@ final class ClusterReader {
             reader.findings()
                     .error(
                             first.get("pg_cluster").orElseGet(first::where),
-                            "exactly one instance of a cluster is declared primary; %s has none".formatted(name));
+                            "a cluster must have exactly one instance with pg_role primary; %s has none"
+                                    .formatted(name));
         }
         return primaries.stream().findFirst();
     }
@@ -189,7 +190,7 @@ final class ClusterReader {
             var at = member.host()
                     .get(field.name())
                     .orElseGet(() -> member.host().where());
-            var who = "the primary of %s, %s, has another"
+            var who = "the primary of %s, %s, has a different value"
                     .formatted(name, primary.host().host());
             if (field.scope() == InventoryKey.Scope.SAME_ON_ALL_HOSTS) {
                 reader.findings()
@@ -200,10 +201,10 @@ final class ClusterReader {
                                         .get(field.name())
                                         .map(Findings::shown)
                                         .orElse(""),
-                                "all instances of a cluster have the same %s; %s".formatted(field.name(), who));
+                                "%s must be the same on all instances of a cluster; %s".formatted(field.name(), who));
             } else {
                 reader.findings()
-                        .adjusted(at, "%s is of the whole cluster: %s, which is taken".formatted(field.name(), who));
+                        .adjusted(at, "%s is a cluster-wide setting: %s, which is used".formatted(field.name(), who));
             }
         }
     }

@@ -57,10 +57,9 @@ final class DatabaseReader {
             .toList();
 
     private static final String NAME_RULE =
-            "a database name has 1 to 63 bytes, no control characters, and is not template0 or template1";
+            "a database name must have 1 to 63 bytes and no control characters, and must not be template0 or template1";
     private static final String OWNER_RULE =
-            "an owner is declared in pg_users, or is postgres or one of dbrole_readonly, dbrole_readwrite,"
-                    + " dbrole_admin, dbrole_offline: PostgreSQL would refuse any other";
+            "owner must be a role in pg_users, postgres, or one of dbrole_readonly, dbrole_readwrite, dbrole_admin, dbrole_offline";
 
     /** To which the agent connects when it makes and drops others. */
     private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
@@ -129,7 +128,7 @@ final class DatabaseReader {
         var dropped = new ArrayList<Farewell>();
         var pooled = new ArrayList<PooledDatabase>();
         databases
-                .map(value -> reader.list(value, "pg_databases is a list of databases"))
+                .map(value -> reader.list(value, "pg_databases must be a list of databases"))
                 .orElse(List.of())
                 .forEach(item -> RecordFields.of(reader, item, "pg_databases", ACTED_ON, LATER)
                         .ifPresent(fields -> name(fields).ifPresent(name -> {
@@ -139,7 +138,7 @@ final class DatabaseReader {
                                         .database(name, users)
                                         .ifPresent(pooled::add);
                             } else if (name.equals(MAINTENANCE)) {
-                                reader.refuse(fields.value(), "the database postgres is needed to manage the others");
+                                reader.refuse(fields.value(), "the maintenance database postgres cannot be dropped");
                             } else {
                                 dropped.add(Farewell.to(Farewell.Kind.DATABASE, name.value()));
                             }
@@ -194,21 +193,19 @@ final class DatabaseReader {
                     return before == null
                             ? Optional.of(name)
                             : reader.refuse(
-                                    value,
-                                    "a database is declared once in a cluster; this one also at line %d"
-                                            .formatted(before.line()));
+                                    value, "duplicate database: also declared at line %d".formatted(before.line()));
                 }));
     }
 
     private DatabaseSpec database(DatabaseName name, RecordFields fields) {
         var names = common.with(schemas(
                         reader,
-                        fields.list("schemas", "schemas is a list of names"),
+                        fields.list("schemas", "schemas must be a list of names"),
                         "pg_databases[].schemas",
                         "owner"))
                 .with(extensions(
                         reader,
-                        fields.list("extensions", "extensions is a list of names"),
+                        fields.list("extensions", "extensions must be a list of names"),
                         "pg_databases[].extensions"));
         var absent = new Absent(names.schemas().unwanted(), names.extensions().unwanted());
         var barred = fields.flag("revokeconn", false);
@@ -244,7 +241,7 @@ final class DatabaseReader {
 
     private SortedMap<String, RoleName> schemaOwners(RecordFields fields) {
         var owners = new TreeMap<String, RoleName>();
-        for (var item : fields.list("schemas", "schemas is a list of names")) {
+        for (var item : fields.list("schemas", "schemas must be a list of names")) {
             if (item.node() instanceof Mapping schema
                     && schema.entries().get("name") instanceof Scalar name
                     && schema.entries().get("owner") instanceof Scalar owner
@@ -258,22 +255,20 @@ final class DatabaseReader {
     private Optional<LocaleProvider> provider(RecordFields fields) {
         var provider = fields.get("locale_provider").flatMap(at -> provider(at, fields));
         if (provider.filter(some -> some.kind() == LocaleProvider.Kind.ICU).isEmpty()) {
-            fields.given("icu_rules")
-                    .ifPresent(at ->
-                            reader.refuse(at, "icu_rules change a locale of ICU: they want locale_provider: icu"));
+            fields.given("icu_rules").ifPresent(at -> reader.refuse(at, "icu_rules requires locale_provider: icu"));
         }
         return provider;
     }
 
     private Optional<LocaleProvider> provider(Value at, RecordFields fields) {
-        var rule = "a locale_provider is libc, icu or builtin";
+        var rule = "locale_provider must be libc, icu or builtin";
         return reader.text(at, rule).flatMap(word -> switch (word) {
             case "libc" -> Optional.empty();
             case "icu" ->
                 Optional.of(new LocaleProvider(
                         LocaleProvider.Kind.ICU,
                         fields.word("icu_locale"),
-                        fields.given("icu_rules").flatMap(rules -> reader.text(rules, "icu_rules are text"))));
+                        fields.given("icu_rules").flatMap(rules -> reader.text(rules, "icu_rules must be a string"))));
             case "builtin" ->
                 Optional.of(new LocaleProvider(
                         LocaleProvider.Kind.BUILTIN, fields.word("builtin_locale"), Optional.empty()));
@@ -283,8 +278,8 @@ final class DatabaseReader {
 
     private Creation creation(DatabaseName database, RecordFields fields) {
         fields.given("baseline").flatMap(baselineReader::read).ifPresent(sql -> baselines.put(database, sql));
-        var strategies = "a strategy is wal_log or file_copy";
-        var tablespaces = "a tablespace has a name of 1 to 63 bytes, and is not pg_global";
+        var strategies = "strategy must be wal_log or file_copy";
+        var tablespaces = "tablespace must be a name of 1 to 63 bytes other than pg_global";
         return new Creation(
                 fields.given("strategy")
                         .flatMap(at -> reader.named(
@@ -299,7 +294,7 @@ final class DatabaseReader {
 
     private Optional<String> template(RecordFields fields) {
         return fields.get("template")
-                .flatMap(at -> reader.named(at, "a template is the name of a database", DatabaseName::new)
+                .flatMap(at -> reader.named(at, "template must be a database name", DatabaseName::new)
                         .map(DatabaseName::value));
     }
 
@@ -345,7 +340,7 @@ final class DatabaseReader {
     }
 
     private static Optional<String> name(TypedReader reader, Value at, String list) {
-        return reader.named(at, "each of %s is a name of 1 to 63 bytes".formatted(list), DatabaseName::new)
+        return reader.named(at, "each item of %s must be a name of 1 to 63 bytes".formatted(list), DatabaseName::new)
                 .map(DatabaseName::value);
     }
 }

@@ -15,7 +15,7 @@ final class ExtensionReader {
 
     static final String KEY = "pg_extensions";
 
-    private static final String RULE = "pg_extensions is a list of extensions, such as [ pg_repack, postgis ]";
+    private static final String RULE = "pg_extensions must be a list of extensions, such as [ pg_repack, postgis ]";
     private static final String VERSION = "(?:\\$\\{pg_version}|\\$v|\\d{2})";
 
     /** {@code postgresql-15-repack} and {@code pg_repack_15*}. */
@@ -50,7 +50,7 @@ final class ExtensionReader {
             reader.findings()
                     .adjusted(
                             host.get(KEY).orElseThrow(),
-                            "%s are groups of another repository's packages, which are not installed: name the extensions that you want"
+                            "%s are package groups of another repository and are not installed; list the extensions by name"
                                     .formatted(String.join(", ", groups)));
         }
         return Optional.of(List.copyOf(names)).filter(some -> !some.isEmpty());

@@ -79,7 +79,7 @@ final class Findings {
     void unknown(String key, Value value, Supplier<Optional<String>> suggestion) {
         key(key, value, () -> {
             var meant = suggestion.get();
-            var sentence = "%s is unknown, kept%s"
+            var sentence = "%s is unknown and ignored%s"
                     .formatted(key, meant.map("; did you mean %s?"::formatted).orElse(""));
             return new InventoryNotice(Kind.UNKNOWN, value.path(), value.line(), sentence, meant);
         });
@@ -94,7 +94,7 @@ final class Findings {
         sorted.sort(Comparator.comparingInt(InventoryError::line));
         if (full) {
             sorted.add(new InventoryError(
-                    file, "", 0, "", "there are more errors; these are the first %d".formatted(MOST_ERRORS)));
+                    file, "", 0, "", "too many errors; only the first %d are shown".formatted(MOST_ERRORS)));
         }
         return List.copyOf(sorted);
     }

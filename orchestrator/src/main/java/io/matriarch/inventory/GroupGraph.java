@@ -47,9 +47,14 @@ final class GroupGraph {
         for (var group : groups.values()) {
             var depth = graph.depths.get(group.name());
             if (depth == null) {
-                findings.error(group.path(), 0, group.name(), "a group is not inside itself, nor inside one that is");
+                findings.error(
+                        group.path(), 0, group.name(), "circular group nesting: a group must not contain itself");
             } else if (depth > DEEPEST) {
-                findings.error(group.path(), 0, group.name(), "groups nest at most %d deep".formatted(DEEPEST));
+                findings.error(
+                        group.path(),
+                        0,
+                        group.name(),
+                        "groups must not be nested more than %d deep".formatted(DEEPEST));
             }
         }
         var whole = graph.depths.size() == groups.size()

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class GroupReader {
 
     private static final List<String> PARTS = List.of("hosts", "vars", "children");
-    private static final String PARTS_RULE = "a group has hosts, vars and children, nothing else";
+    private static final String PARTS_RULE = "a group may contain only hosts, vars and children";
 
     private final TypedReader reader;
     private final Map<String, Group> groups = new LinkedHashMap<>();
@@ -33,7 +33,8 @@ final class GroupReader {
         var all = Group.named(Group.ALL, Group.ALL);
         groups.put(Group.ALL, all);
         if (!(root instanceof Mapping mapping) || !mapping.entries().containsKey(Group.ALL)) {
-            reader.findings().error("", root.line(), "", "an inventory is a mapping with the group 'all' at the top");
+            reader.findings()
+                    .error("", root.line(), "", "an inventory must be a mapping with the top-level group 'all'");
             return;
         }
         mapping.entries().forEach((name, node) -> {
@@ -59,10 +60,11 @@ final class GroupReader {
     }
 
     private void readChildren(Group parent, Value value) {
-        reader.mapping(value, "children are groups by name")
+        reader.mapping(value, "children must be a mapping of group names to groups")
                 .ifPresent(mapping -> mapping.entries().forEach((name, node) -> {
                     if (name.equals(Group.ALL)) {
-                        reader.findings().error(value.field(name, node), "the group 'all' is inside no other");
+                        reader.findings()
+                                .error(value.field(name, node), "the group 'all' cannot be a child of another group");
                         return;
                     }
                     parent.children().add(name);
@@ -71,7 +73,7 @@ final class GroupReader {
     }
 
     private void readHosts(Group group, Value value) {
-        reader.mapping(value, "hosts are a mapping: an IP address, a colon, and the host's variables")
+        reader.mapping(value, "hosts must be a mapping of IP addresses to host variables")
                 .ifPresent(mapping -> mapping.entries().forEach((host, node) -> {
                     var where = value.field(host, node);
                     var variables = new LinkedHashMap<String, Value>();
@@ -84,7 +86,7 @@ final class GroupReader {
 
     private Map<String, Value> variables(Value value) {
         var variables = new LinkedHashMap<String, Value>();
-        reader.mapping(value, "variables are a mapping of names to values")
+        reader.mapping(value, "variables must be a mapping of names to values")
                 .ifPresent(mapping ->
                         mapping.entries().forEach((name, node) -> variables.put(name, value.field(name, node))));
         return variables;

@@ -17,7 +17,7 @@ final class HostLineReader {
 
     private static final String ADMIN = "${admin_ip}";
     private static final String RULE =
-            "each is an IP address and the names of that host, such as 10.10.10.9 sss.pigsty";
+            "each item must be an IP address followed by host names, such as 10.10.10.9 sss.pigsty";
 
     private final TypedReader reader;
 
@@ -33,7 +33,7 @@ final class HostLineReader {
             for (var key : keys()) {
                 host.get(key)
                         .filter(seen::add)
-                        .ifPresent(at -> reader.list(at, "%s is a list; %s".formatted(key, RULE))
+                        .ifPresent(at -> reader.list(at, "%s must be a list; %s".formatted(key, RULE))
                                 .forEach(item -> line(item, host).ifPresent(lines::add)));
             }
         }

@@ -92,7 +92,7 @@ record HostVariables(
 
     private static void sayPreference(String name, Value taken, Value left, Findings findings) {
         if (KnownKeys.isActedOn(name) && !taken.sameAs(left)) {
-            findings.adjusted(taken, "%s also stands at %s; this one is taken".formatted(name, left.path()));
+            findings.adjusted(taken, "%s is also set at %s; this value takes precedence".formatted(name, left.path()));
         }
     }
 
@@ -103,14 +103,19 @@ record HostVariables(
         var hosts = graph.hosts();
         if (hosts.size() > MOST_HOSTS) {
             findings.error(
-                    "", 0, "", "an inventory has at most %d hosts, this one %d".formatted(MOST_HOSTS, hosts.size()));
+                    "",
+                    0,
+                    "",
+                    "an inventory may have at most %d hosts; this one has %d".formatted(MOST_HOSTS, hosts.size()));
             return List.of();
         }
         for (var entry : hosts.entrySet()) {
             var host = of(entry.getKey(), entry.getValue(), graph, findings);
             count += host.variables().size();
             if (count > MOST_VARIABLES) {
-                findings.error(host.where(), "all hosts together have at most %d variables".formatted(MOST_VARIABLES));
+                findings.error(
+                        host.where(),
+                        "an inventory may have at most %d variables across all hosts".formatted(MOST_VARIABLES));
                 break;
             }
             all.add(host);

@@ -23,9 +23,9 @@ record Identity(
         Optional<DeclaredRole> role) {
 
     private static final String ADDRESS_RULE =
-            "a PostgreSQL host is named by its IP address, such as 10.10.10.11: no host name, no range, no port";
-    private static final String SEQ_RULE = "pg_seq is a non-negative integer, unique in its cluster";
-    private static final String ROLE_RULE = "pg_role is one of primary, replica, offline, delayed";
+            "a PostgreSQL host must be an IP address, such as 10.10.10.11, not a host name, a range or an address with a port";
+    private static final String SEQ_RULE = "pg_seq must be a non-negative integer, unique in its cluster";
+    private static final String ROLE_RULE = "pg_role must be one of primary, replica, offline, delayed";
 
     /** Whether the host is meant to run PostgreSQL. */
     static boolean isClaimedBy(HostVariables host) {
@@ -67,7 +67,7 @@ record Identity(
                     host.where().path() + "." + key,
                     host.where().line(),
                     "",
-                    "%s is missing, and every PostgreSQL host has it: %s".formatted(key, rule));
+                    "%s is required for every PostgreSQL host: %s".formatted(key, rule));
         }
         return value;
     }
@@ -97,7 +97,7 @@ record Identity(
                     host.where().path(),
                     host.where().line(),
                     host.host(),
-                    "a node belongs to one PostgreSQL cluster, this one to %s: %s"
+                    "a host must belong to only one PostgreSQL cluster, but this one is in %s: %s"
                             .formatted(
                                     String.join(" and ", clusters),
                                     claims.stream().map(Value::path).collect(Collectors.joining(", "))));
@@ -127,7 +127,7 @@ record Identity(
                 .filter(value -> !value.sameAs(own.getFirst()))
                 .forEach(value -> findings.error(
                         value,
-                        "a node runs one instance; %s is given otherwise at %s"
+                        "a host runs only one instance; %s has a different value at %s"
                                 .formatted(key, own.getFirst().path())));
     }
 }

@@ -44,12 +44,16 @@ final class InventoryKeys {
                             "pg_rto",
                             SAME_ON_ALL_HOSTS,
                             "30s",
-                            "Bound on the write outage of a failover: 9s to 1h, or `fast`, `norm`, `safe`, `wide`.")
+                            "Maximum write outage of a failover: 9s to 1h, or `fast`, `norm`, `safe`, `wide`.")
                     .shownAs(settings -> settings.rto().toSeconds() + " s"),
             ValueParsers::rto,
             DEFAULTS.rto());
     static final Scalar<Long> RPO = declare(
-            key("pg_rpo", SAME_ON_ALL_HOSTS, "1MB", "Bound on the WAL that a failover may lose; 0 is quorum mode.")
+            key(
+                            "pg_rpo",
+                            SAME_ON_ALL_HOSTS,
+                            "1MB",
+                            "Maximum amount of WAL that a failover may lose; 0 selects quorum mode (synchronous replication).")
                     .shownAs(settings -> settings.rpoBytes() + " bytes"),
             ValueParsers::rpo,
             DEFAULTS.rpoBytes());
@@ -131,7 +135,11 @@ final class InventoryKeys {
             PoolFields::mode,
             PoolMode.TRANSACTION);
     static final Scalar<Boolean> AUTH_QUERY = declare(
-            key("pgbouncer_auth_query", CLUSTER, false, "Let roles that are not declared use PgBouncer."),
+            key(
+                    "pgbouncer_auth_query",
+                    CLUSTER,
+                    false,
+                    "Let roles that are not in the inventory connect through PgBouncer."),
             TypedReader::bool,
             false);
 
@@ -179,7 +187,7 @@ final class InventoryKeys {
                         .flatMap(UpstreamSpec::delay)
                         .map(InstanceTags::words)));
         declare(key("etcd_port", HOST, 2379, "Client port of a host in the group `etcd`."));
-        declare(key("dns_records", HOST, "", "Further names to serve in DNS.")
+        declare(key("dns_records", HOST, "", "Additional DNS records.")
                 .shownAs(settings -> settings.around().names()));
         declare(key(
                 "pg_dbsu_password",
@@ -223,7 +231,7 @@ final class InventoryKeys {
                 .comparedBy(settings -> settings.around().listen()));
         declare(key("pg_extensions", CLUSTER, "", "Extensions whose packages are installed.")
                 .shownAs(settings -> settings.around().extensions()));
-        declare(key("pg_pitr", CLUSTER, "", "Build the cluster from another cluster's backup.")
+        declare(key("pg_pitr", CLUSTER, "", "Create the cluster from another cluster's backup.")
                 .comparedBy(settings -> settings.inside().origin()));
     }
 
@@ -238,27 +246,32 @@ final class InventoryKeys {
         declare(key("pg_default_schemas", CLUSTER, "", "Schemas in every declared database."));
         declare(key("pg_default_extensions", CLUSTER, "", "Extensions in every declared database."));
         declare(key("pg_admin_username", CLUSTER, "dbuser_dba", "Name of the administrator's role."));
-        declare(key("pg_admin_password", CLUSTER, "", "Its password; creates the role."));
+        declare(key(
+                "pg_admin_password",
+                CLUSTER,
+                "",
+                "Password of the administrator's role; setting it creates the role."));
         declare(key("pg_monitor_username", CLUSTER, "dbuser_monitor", "Name of the monitoring role."));
-        declare(key("pg_monitor_password", CLUSTER, "", "Its password; creates the role."));
+        declare(key(
+                "pg_monitor_password", CLUSTER, "", "Password of the monitoring role; setting it creates the role."));
         declare(key("pg_default_hba_rules", CLUSTER_OR_HOST, "", "Base rules of pg_hba.conf."));
-        declare(key("pg_hba_rules", CLUSTER_OR_HOST, "", "Further rules of pg_hba.conf."));
+        declare(key("pg_hba_rules", CLUSTER_OR_HOST, "", "Additional rules of pg_hba.conf."));
         declare(key("pgb_default_hba_rules", CLUSTER_OR_HOST, "", "Base access rules of PgBouncer."));
-        declare(key("pgb_hba_rules", CLUSTER_OR_HOST, "", "Further access rules of PgBouncer."));
+        declare(key("pgb_hba_rules", CLUSTER_OR_HOST, "", "Additional access rules of PgBouncer."));
         declare(key("admin_ip", CLUSTER, "", "The address `admin` in access rules."));
         declare(key("node_firewall_intranet", CLUSTER, "", "The networks `intra` in access rules."));
     }
 
     private static void declareServices() {
         declare(key("pg_default_services", CLUSTER, "", "Replaces the four standard services."));
-        declare(key("pg_services", CLUSTER, "", "Further services.")
+        declare(key("pg_services", CLUSTER, "", "Additional services.")
                 .comparedBy(settings ->
                         settings.around().withAccessToPooler(AccessSpec.NONE).withListen(Optional.empty())));
         declare(key(
                 "pg_default_service_dest",
                 CLUSTER,
                 "pgbouncer",
-                "Where services lead by default: `pgbouncer` or `postgres`."));
+                "Default destination of services: `pgbouncer` or `postgres`."));
         declare(key("pgbouncer_sslmode", CLUSTER, "disable", "TLS between clients and PgBouncer.")
                 .shownAs(settings -> settings.around()
                         .pooler()
@@ -282,10 +295,10 @@ final class InventoryKeys {
 
     private static void declareMonitoringAndBackups() {
         declare(key("pg_exporter_enabled", CLUSTER, true, "Run the PostgreSQL exporter."));
-        declare(key("pg_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POSTGRES_PORT, "Its port.")
+        declare(key("pg_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POSTGRES_PORT, "Port of the PostgreSQL exporter.")
                 .shownAs(settings -> settings.around().metrics().flatMap(MetricsSpec::postgresPort)));
         declare(key("pgbouncer_exporter_enabled", CLUSTER, true, "Export PgBouncer's metrics."));
-        declare(key("pgbouncer_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POOLER_PORT, "Their port.")
+        declare(key("pgbouncer_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POOLER_PORT, "Port of PgBouncer's metrics.")
                 .shownAs(settings -> settings.around().metrics().flatMap(MetricsSpec::poolerPort)));
         declare(key("loki_endpoint", CLUSTER, "", "URL of the Loki that receives the logs.")
                 .shownAs(settings -> settings.around().logs().map(LogsSpec::endpoint)));
@@ -294,7 +307,8 @@ final class InventoryKeys {
         declare(key("pgbackrest_enabled", CLUSTER, "", "Take backups and archive WAL."));
         declare(key("pgbackrest_method", CLUSTER, "local", "Name of the repository to use."));
         declare(key("pgbackrest_repo", CLUSTER, "", "Repositories by name."));
-        declare(key("pgbackrest_init_backup", CLUSTER, true, "Take a first backup at once."));
+        declare(key(
+                "pgbackrest_init_backup", CLUSTER, true, "Take an initial backup as soon as the cluster is created."));
         declare(key("pg_crontab", CLUSTER, "", "Backup schedule."));
         declare(key("node_crontab", CLUSTER, "", "Backup schedule, if there is no `pg_crontab`."));
     }

@@ -94,7 +94,7 @@ public final class InventoryParser {
                 continue;
             }
             var port = host.get("etcd_port").flatMap(reader::port).orElse(DEFAULT_ETCD_PORT);
-            Identity.address(host.name(), reader, "a host of the group etcd is named by its IP address")
+            Identity.address(host.name(), reader, "a host in the group etcd must be an IP address")
                     .ifPresent(address -> endpoints.add("http://%s:%d".formatted(address.inUrl(), port)));
         }
         return endpoints;

@@ -72,17 +72,25 @@ final class KnownKeys {
                     key,
                     value,
                     () ->
-                            "pg_dbsu is always postgres in a database, and on its host the account that Matriarch logs in with");
+                            "pg_dbsu is ignored: the superuser is always postgres, and the OS user is matriarch.ssh.user");
         } else if (LATER.contains(key)) {
-            findings.key(Kind.NOT_ACTED_ON_YET, key, value, () -> "%s is known, not acted on yet".formatted(key));
+            findings.key(
+                    Kind.NOT_ACTED_ON_YET,
+                    key,
+                    value,
+                    () -> "%s is not supported in this version and is ignored".formatted(key));
         } else if (HostLineReader.OF_NODES.contains(key)) {
             findings.key(
                     Kind.ADJUSTED,
                     key,
                     value,
-                    () -> "%s is served by DNS: nothing is written to /etc/hosts".formatted(key));
+                    () -> "%s is served through DNS; /etc/hosts is not modified".formatted(key));
         } else if (isOfAnotherModule(key)) {
-            findings.key(Kind.OF_ANOTHER_MODULE, key, value, () -> "%s is another module's, kept".formatted(key));
+            findings.key(
+                    Kind.OF_ANOTHER_MODULE,
+                    key,
+                    value,
+                    () -> "%s belongs to another module and is ignored".formatted(key));
         } else {
             findings.unknown(key, value, () -> suggestion(key));
         }

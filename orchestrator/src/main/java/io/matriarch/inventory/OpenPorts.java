@@ -51,9 +51,7 @@ final class OpenPorts {
 
     private void add(PoolerSpec pooler, Periphery around) {
         add(pooler.port(), Owner.of("pgbouncer_port"));
-        add(
-                pooler.leaderPort(),
-                new Owner("the port after pgbouncer_port, which is the pooler's too,", "pgbouncer_port"));
+        add(pooler.leaderPort(), new Owner("PgBouncer's second port (pgbouncer_port + 1)", "pgbouncer_port"));
         around.metrics()
                 .flatMap(MetricsSpec::poolerPort)
                 .ifPresent(port -> add(port, Owner.of("pgbouncer_exporter_port")));
@@ -71,7 +69,7 @@ final class OpenPorts {
                                 host.get(owner.key())
                                         .or(() -> host.get(other.key()))
                                         .orElse(host.where()),
-                                "a port has one owner on a node; %s and %s are both %d"
+                                "port conflict: %s and %s both use port %d"
                                         .formatted(other.name(), owner.name(), port)));
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class OriginReader {
 
     private static final String RULE =
-            "pg_pitr is a mapping, such as { cluster: pg-test, time: '2026-01-02 03:04:05+00' }";
+            "pg_pitr must be a mapping, such as { cluster: pg-test, time: '2026-01-02 03:04:05+00' }";
 
     /** Each excludes the others; without any of them all archived WAL is applied. */
     private static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
@@ -49,7 +49,8 @@ final class OriginReader {
         options.mapping().entries().keySet().forEach(key -> check(key, options.at()));
         var cluster = options.get("cluster")
                 .or(() -> host.get("pg_cluster"))
-                .flatMap(value -> reader.named(value, "cluster is the name of one, such as pg-test", ClusterName::new));
+                .flatMap(value ->
+                        reader.named(value, "cluster must be a cluster name, such as pg-test", ClusterName::new));
         var restoration = restoration(options);
         if (cluster.isEmpty() || restoration.isEmpty()) {
             return Optional.empty();
@@ -57,7 +58,7 @@ final class OriginReader {
         reader.findings()
                 .adjusted(
                         options.at(),
-                        "pg_pitr counts when the cluster is made; one that is there is taken back by matriarch restore");
+                        "pg_pitr applies only when the cluster is created; use matriarch restore for an existing cluster");
         return Optional.of(new Origin(cluster.get(), restoration.get()));
     }
 
@@ -67,7 +68,7 @@ final class OriginReader {
             reader.findings()
                     .adjusted(
                             at,
-                            "pg_pitr.%s is not acted on: what is restored is whole, promoted, archived and kept as any other"
+                            "pg_pitr.%s is ignored: a restored cluster is always restored in full, promoted and archived like any other"
                                     .formatted(key));
         } else if (!KEYS.contains(key) && !TARGETS.contains(key)) {
             var known = Stream.concat(KEYS.stream(), TARGETS.stream()).toList();
@@ -78,14 +79,15 @@ final class OriginReader {
     private Optional<Restoration> restoration(Options options) {
         var named = TARGETS.stream().filter(key -> options.get(key).isPresent()).toList();
         if (named.size() > 1) {
-            return reader.refuse(options.at(), "pg_pitr has one target, not " + String.join(" and ", named));
+            return reader.refuse(
+                    options.at(), "pg_pitr must have only one recovery target, but has " + String.join(" and ", named));
         }
         var target = named.isEmpty() ? withoutValue(options) : target(options, named.getFirst());
         var backup = options.get("set")
-                .flatMap(value -> reader.text(value, "set is the label of a backup, or latest"))
+                .flatMap(value -> reader.text(value, "set must be a backup label or latest"))
                 .filter(label -> !label.equals("latest"));
         var timeline = options.get("timeline")
-                .flatMap(value -> reader.text(value, "timeline is a number, or latest"))
+                .flatMap(value -> reader.text(value, "timeline must be a number or latest"))
                 .filter(number -> !number.equals("latest"));
         var exclusive = options.get("exclusive").flatMap(reader::bool).orElse(false);
         return target.flatMap(to -> {
@@ -93,7 +95,7 @@ final class OriginReader {
                 return Optional.of(new Restoration(
                         to, backup, timeline.map(Integer::parseInt).map(Timeline::new), exclusive));
             } catch (NumberFormatException noNumber) {
-                return reader.refuse(options.at(), "timeline is a number, or latest");
+                return reader.refuse(options.at(), "timeline must be a number or latest");
             } catch (IllegalArgumentException broken) {
                 return reader.refuse(options.at(), String.valueOf(broken.getMessage()));
             }
@@ -101,7 +103,7 @@ final class OriginReader {
     }
 
     private Optional<RecoveryTarget> withoutValue(Options options) {
-        var rule = "type is default or immediate where there is neither time, lsn, xid nor name";
+        var rule = "type must be default or immediate when none of time, lsn, xid and name is set";
         var type =
                 options.get("type").flatMap(value -> reader.text(value, rule)).orElse("default");
         return switch (type) {
@@ -113,7 +115,7 @@ final class OriginReader {
 
     private Optional<RecoveryTarget> target(Options options, String kind) {
         var value = options.get(kind).orElseThrow();
-        return reader.text(value, kind + " is text").flatMap(text -> {
+        return reader.text(value, kind + " must be a string").flatMap(text -> {
             try {
                 return Optional.of(RecoveryTarget.parse(kind, Optional.of(text)));
             } catch (IllegalArgumentException broken) {

@@ -20,7 +20,7 @@ final class OwnPasswords {
     private static final String REPLICATOR = "replicator";
 
     private static final String RULE =
-            "it is a password in clear on one line, since Matriarch logs in with it; where none is declared one is generated";
+            "must be a plain-text password on one line, because Matriarch logs in with it; omit it to have one generated";
 
     private final TypedReader reader;
 

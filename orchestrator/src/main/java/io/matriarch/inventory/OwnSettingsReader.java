@@ -42,13 +42,13 @@ final class OwnSettingsReader {
     Optional<OwnSettings> of(HostVariables member, ClusterSettings cluster) {
         var declared = settings.read(member).settings();
         declared.parameters().forEach((name, value) -> {
-            var counts = cluster.parameters().getOrDefault(name, "the usual");
+            var counts = cluster.parameters().getOrDefault(name, "the default");
             if (OwnSettings.SHARED.contains(name) && !value.equals(counts)) {
                 findings.adjusted(
                         member.get("pg_parameters")
                                 .or(() -> member.get("pg_max_conn"))
                                 .orElseGet(member::where),
-                        "%s is %s on %s as in its whole cluster, not %s: a standby does not start with less than its primary has"
+                        "%s is kept at the cluster's value %s on %s instead of %s: a standby cannot start with a lower value than its primary"
                                 .formatted(name, counts, member.host(), value));
             }
         });

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /** {@code pg_parameters}: settings of PostgreSQL by name, as they shall stand in its configuration. */
 final class ParameterReader {
 
-    private static final String VALUE_RULE = "a parameter's value is a single value on one line";
+    private static final String VALUE_RULE = "a parameter value must be a scalar on one line";
 
     private final TypedReader reader;
 
@@ -21,7 +21,7 @@ final class ParameterReader {
     /** The parameters by name, in lower case as PostgreSQL compares them. */
     SortedMap<String, String> read(Value value) {
         var parameters = new TreeMap<String, String>();
-        reader.mapping(value, "this is a mapping of PostgreSQL's settings to values")
+        reader.mapping(value, "must be a mapping of PostgreSQL parameters to values")
                 .ifPresent(mapping -> mapping.entries().forEach((name, node) -> {
                     var at = value.field(name, node);
                     if (isName(at, name) && isOpen(at, name)) {
@@ -33,11 +33,11 @@ final class ParameterReader {
 
     private boolean isName(Value at, String name) {
         if (!name.matches("[A-Za-z_][A-Za-z0-9_]{0,62}(\\.[A-Za-z_][A-Za-z0-9_]{0,62})?")) {
-            reader.refuse(at, "a parameter's name is a word, or two joined by a dot");
+            reader.refuse(at, "a parameter name must be an identifier, or two identifiers joined by a dot");
             return false;
         }
         if (FixedParameters.isOfTheInstance(name)) {
-            reader.refuse(at, "Matriarch sets this parameter itself");
+            reader.refuse(at, "this parameter is managed by Matriarch and cannot be set");
             return false;
         }
         return true;
@@ -45,8 +45,7 @@ final class ParameterReader {
 
     private boolean isOpen(Value at, String name) {
         if (FixedParameters.isDecided(name)) {
-            reader.findings()
-                    .adjusted(at, "Matriarch decides this parameter itself: the declared value is not taken over");
+            reader.findings().adjusted(at, "this parameter is managed by Matriarch; the declared value is ignored");
             return false;
         }
         return true;

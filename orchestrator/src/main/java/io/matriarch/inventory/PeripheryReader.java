@@ -61,7 +61,7 @@ final class PeripheryReader {
     }
 
     private Optional<String> destination(Value at) {
-        var rule = "pg_default_service_dest is postgres or pgbouncer";
+        var rule = "pg_default_service_dest must be postgres or pgbouncer";
         return reader.text(at, rule)
                 .filter(text -> text.equals("postgres") || text.equals("pgbouncer"))
                 .or(() -> reader.refuse(at, rule));
@@ -75,7 +75,7 @@ final class PeripheryReader {
         var mode = InventoryKeys.POOL_MODE.of(host, reader);
         boolean asks = InventoryKeys.AUTH_QUERY.of(host, reader);
         if (!asks && databases.stream().anyMatch(database -> database.asker().isPresent())) {
-            reader.findings().adjusted(host.where(), "pool_auth_user counts only with pgbouncer_auth_query: true");
+            reader.findings().adjusted(host.where(), "pool_auth_user has no effect without pgbouncer_auth_query: true");
         }
         var asked = databases.stream()
                 .map(database -> database.askedBy(
@@ -86,13 +86,14 @@ final class PeripheryReader {
     }
 
     private Optional<Encryption> encryption(Value at) {
-        var rule = "pgbouncer_sslmode is disable, allow, prefer, require, verify-ca or verify-full";
+        var rule = "pgbouncer_sslmode must be disable, allow, prefer, require, verify-ca or verify-full";
         return reader.text(at, rule).flatMap(word -> switch (word) {
             case "disable" -> Optional.empty();
             case "allow", "prefer" -> Optional.of(Encryption.OFFERED);
             case "require" -> Optional.of(Encryption.REQUIRED);
             case "verify-ca", "verify-full" -> {
-                reader.findings().adjusted(at, "certificates of clients are not checked: this is taken as require");
+                reader.findings()
+                        .adjusted(at, "client certificates are not verified; this value is treated as require");
                 yield Optional.of(Encryption.REQUIRED);
             }
             default -> reader.refuse(at, rule);
@@ -101,7 +102,7 @@ final class PeripheryReader {
 
     private Optional<LogsSpec> logs(HostVariables host) {
         var port = logsPort(host).orElse(MetricsSpec.DEFAULT_LOGS_PORT);
-        var rule = "loki_endpoint is the URL of a Loki, such as http://10.10.10.10:3100";
+        var rule = "loki_endpoint must be the URL of a Loki server, such as http://10.10.10.10:3100";
         return host.get("loki_endpoint")
                 .flatMap(at -> reader.text(at, rule)
                         .filter(PeripheryReader::isEndpoint)
@@ -143,7 +144,7 @@ final class PeripheryReader {
 
     /** Absent when it is the usual, as in clusters that were declared before anybody could say anything else. */
     private Optional<DnsSpec> dns(HostVariables host, boolean hasVirtualAddress) {
-        var rule = "pg_dns_suffix is a domain, such as .db.example.org";
+        var rule = "pg_dns_suffix must be a domain, such as .db.example.org";
         var suffix = host.get("pg_dns_suffix")
                 .filter(value -> !TypedReader.isNull(value))
                 .flatMap(at -> reader.text(at, rule)
@@ -159,7 +160,7 @@ final class PeripheryReader {
     }
 
     private Optional<DnsSpec> target(Value at, boolean hasVirtualAddress) {
-        var rule = "pg_dns_target is auto, primary, none, an address, or vip where pg_vip_enabled is true";
+        var rule = "pg_dns_target must be auto, primary, none, an IP address, or vip (requires pg_vip_enabled: true)";
         return reader.text(at, rule).flatMap(text -> switch (text) {
             case "auto" -> Optional.of(DnsSpec.USUAL);
             case "vip" -> hasVirtualAddress ? Optional.of(DnsSpec.USUAL) : reader.refuse(at, rule);
@@ -181,9 +182,8 @@ final class PeripheryReader {
     }
 
     private Optional<ListenSpec> listen(HostVariables host) {
-        var rule =
-                "pg_listen is a list of addresses with commas; 0.0.0.0 are all, ${ip} is the node's own, ${vip} the virtual one,"
-                        + " ${lo} 127.0.0.1";
+        var rule = "pg_listen must be a comma-separated list of addresses: 0.0.0.0 for all, ${ip} for the host's"
+                + " address, ${vip} for the virtual IP, ${lo} for 127.0.0.1";
         return host.get("pg_listen")
                 .filter(value -> !TypedReader.isNull(value))
                 .flatMap(at -> reader.text(at, rule).flatMap(text -> {
@@ -203,13 +203,13 @@ final class PeripheryReader {
             return Optional.empty();
         }
         if (host.get("pg_vip_address").isEmpty()) {
-            return reader.refuse(enabled.get(), "a virtual address needs pg_vip_address, such as 10.10.10.2/24");
+            return reader.refuse(enabled.get(), "pg_vip_enabled requires pg_vip_address, such as 10.10.10.2/24");
         }
         return address.map(known -> new VirtualAddressSpec(known.address(), known.prefixLength(), device));
     }
 
     private Optional<VirtualAddressSpec> addressAndPrefix(Value at) {
-        var rule = "pg_vip_address is an IPv4 address with the length of its network, such as 10.10.10.2/24";
+        var rule = "pg_vip_address must be an IPv4 address with a prefix length, such as 10.10.10.2/24";
         return reader.text(at, rule).flatMap(text -> {
             var parts = text.split("/", -1);
             if (parts.length != 2 || !parts[0].contains(".") || !parts[1].matches("[12]?[0-9]|3[0-2]")) {
@@ -226,7 +226,7 @@ final class PeripheryReader {
 
     /** {@code auto}, as newer versions of the distribution have it, is what we do without a name. */
     private Optional<String> networkInterface(Value at) {
-        var rule = "pg_vip_interface is the name of a network interface, such as eth0, or auto";
+        var rule = "pg_vip_interface must be a network interface name, such as eth0, or auto";
         return reader.text(at, rule)
                 .filter(name -> name.matches("[A-Za-z0-9_.@:-]{1,15}"))
                 .or(() -> reader.refuse(at, rule))

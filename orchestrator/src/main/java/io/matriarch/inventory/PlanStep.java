@@ -39,7 +39,7 @@ public sealed interface PlanStep {
     default String sentence() {
         return switch (this) {
             case RegisterCluster s ->
-                "%s: build the cluster: %s"
+                "%s: create the cluster: %s"
                         .formatted(
                                 s.cluster(),
                                 s.spec().instances().stream()
@@ -48,34 +48,35 @@ public sealed interface PlanStep {
             case AddInstance s -> "%s: add %s".formatted(s.cluster(), describe(s.instance()));
             case ChangeSettings s -> "%s: change %s".formatted(s.cluster(), SettingDifference.list(s.differences()));
             case Promote s ->
-                "%s: PROMOTE it: it accepts writes of its own from now on, and follows %s no more"
+                "%s: PROMOTE the standby cluster: it starts accepting writes and stops replicating from %s"
                         .formatted(s.cluster(), s.from());
             case Drop s ->
                 switch (s.farewell().kind()) {
                     case DATABASE ->
-                        "%s: DROP database %s with all that is in it, and end whatever is connected to it"
+                        "%s: DROP database %s with all its data, and terminate its sessions"
                                 .formatted(s.cluster(), s.farewell().name());
                     case ROLE ->
-                        "%s: DROP role %s and end its sessions; what it owns goes to postgres"
+                        "%s: DROP role %s and terminate its sessions; its objects are reassigned to postgres"
                                 .formatted(s.cluster(), s.farewell().name());
                 };
             case Restart s ->
-                "%s: restart one instance after the other %s %s: %s"
+                "%s: rolling restart %s %s: %s"
                         .formatted(
                                 s.cluster(),
-                                s.certain() ? "for" : "if PostgreSQL needs that for",
+                                s.certain() ? "for" : "if required for",
                                 String.join(", ", s.parameters()),
                                 s.instances().stream().map(InstanceId::value).collect(Collectors.joining(", ")));
             case Drift s -> "%s: %s: %s".formatted(s.cluster(), s.instance(), s.what());
             case ChangeInstance s ->
-                "%s: use %s as %s, until now %s".formatted(s.cluster(), s.next().id(), use(s.next()), use(s.present()));
+                "%s: change %s to %s (currently %s)"
+                        .formatted(s.cluster(), s.next().id(), use(s.next()), use(s.present()));
             case ChangeOwnSettings s ->
-                "%s: on %s alone change %s"
+                "%s: on %s only, change %s"
                         .formatted(s.cluster(), s.instance(), SettingDifference.list(s.differences()));
             case KeepUndeclared s ->
-                "%s: %s is not in the file: kept; 'matriarch remove %s %s' lets it go"
+                "%s: %s is not in the inventory and is kept; remove it with 'matriarch remove %s %s'"
                         .formatted(s.cluster(), s.instance(), s.cluster(), s.instance());
-            case Unchanged s -> "%s: is as declared".formatted(s.cluster());
+            case Unchanged s -> "%s: no changes".formatted(s.cluster());
         };
     }
 
@@ -84,7 +85,7 @@ public sealed interface PlanStep {
         var words = new ArrayList<String>();
         instance.tags().ifPresent(tags -> {
             if (tags.offlineQuery()) {
-                words.add("for offline queries too");
+                words.add("also serving offline queries");
             }
             if (tags.weight() != InstanceTags.DEFAULT_WEIGHT) {
                 words.add("weight " + tags.weight());

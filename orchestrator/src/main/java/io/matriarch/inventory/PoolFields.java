@@ -28,7 +28,7 @@ final class PoolFields {
             "pool_max_db_conn",
             "pool_auth_user");
 
-    private static final String MODE_RULE = "a pool mode is transaction, session or statement";
+    private static final String MODE_RULE = "the pool mode must be transaction, session or statement";
 
     private final TypedReader reader;
     private final RecordFields fields;
@@ -64,7 +64,7 @@ final class PoolFields {
     }
 
     private Optional<RoleName> asker(Value at, List<RoleName> users) {
-        var rule = "pool_auth_user is declared in pg_users with a password that is no hash, and may use the pooler";
+        var rule = "pool_auth_user must be a role in pg_users with a plain-text password and access to PgBouncer";
         return reader.named(at, rule, RoleName::new)
                 .flatMap(name -> users.contains(name) ? Optional.of(name) : reader.refuse(at, rule));
     }
@@ -79,7 +79,7 @@ final class PoolFields {
             reader.findings()
                     .adjusted(
                             fields.value(),
-                            "PgBouncer takes names of letters, digits and _ . - only; this one is not behind it");
+                            "PgBouncer supports only names of letters, digits and _ . -; this one is not available through PgBouncer");
         }
         return possible;
     }
@@ -97,8 +97,8 @@ final class PoolFields {
         return Stream.of(names)
                 .flatMap(name -> fields.get(name).stream())
                 .findFirst()
-                .flatMap(
-                        at -> reader.integer(at, -1, 100_000, "this is a number of connections, or -1 for the default"))
+                .flatMap(at -> reader.integer(
+                        at, -1, 100_000, "must be a number of connections up to 100000, or -1 for the default"))
                 .filter(number -> number >= 0)
                 .map(Math::toIntExact);
     }

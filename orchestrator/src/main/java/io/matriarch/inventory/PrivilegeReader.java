@@ -19,8 +19,8 @@ final class PrivilegeReader {
             Pattern.CASE_INSENSITIVE);
 
     private static final String RULE =
-            "a default privilege reads as GRANT SELECT ON TABLES TO dbrole_readonly, with what PostgreSQL knows for "
-                    + "SCHEMAS, TABLES, SEQUENCES, FUNCTIONS or TYPES, to a declared role";
+            "a default privilege must have the form GRANT SELECT ON TABLES TO dbrole_readonly: privileges valid"
+                    + " for SCHEMAS, TABLES, SEQUENCES, FUNCTIONS or TYPES, granted to a declared role";
 
     private final TypedReader reader;
     private final SortedSet<RoleName> declared;
@@ -35,7 +35,7 @@ final class PrivilegeReader {
             return ofTheDistribution();
         }
         var read = new ArrayList<DefaultPrivilege>();
-        for (var item : reader.list(privileges.get(), "pg_default_privileges is a list of GRANTs")) {
+        for (var item : reader.list(privileges.get(), "pg_default_privileges must be a list of GRANT statements")) {
             reader.text(item, RULE)
                     .flatMap(text -> privilege(text).or(() -> reader.refuse(item, RULE)))
                     .ifPresent(read::add);

@@ -33,7 +33,7 @@ final class RecordFields {
      */
     static Optional<RecordFields> of(
             TypedReader reader, Value value, String list, List<String> actedOn, List<String> later) {
-        var rule = "each item of %s is a mapping with a name".formatted(list);
+        var rule = "each item of %s must be a mapping with a name".formatted(list);
         if (!(value.node() instanceof Mapping mapping)) {
             return reader.refuse(value, rule);
         }
@@ -48,7 +48,7 @@ final class RecordFields {
             TypedReader reader, Value value, String list, List<String> actedOn, List<String> later) {
         return value.node() instanceof Mapping mapping
                 ? Optional.of(open(reader, value, mapping, list, actedOn, later))
-                : reader.refuse(value, "each item of %s is a mapping".formatted(list));
+                : reader.refuse(value, "each item of %s must be a mapping".formatted(list));
     }
 
     private static RecordFields open(
@@ -57,7 +57,12 @@ final class RecordFields {
             var key = list + "[]." + field;
             var at = value.field(field, node);
             if (later.contains(field)) {
-                reader.findings().key(Kind.NOT_ACTED_ON_YET, key, at, () -> key + " is known, not acted on yet");
+                reader.findings()
+                        .key(
+                                Kind.NOT_ACTED_ON_YET,
+                                key,
+                                at,
+                                () -> key + " is not supported in this version and is ignored");
             } else if (!actedOn.contains(field)) {
                 var known = Stream.concat(actedOn.stream(), later.stream()).toList();
                 reader.findings().unknown(key, at, () -> NearMiss.of(field.toLowerCase(Locale.ROOT), known));
@@ -69,7 +74,7 @@ final class RecordFields {
     /** Opens a record that has no name. */
     static Optional<RecordFields> ofMapping(TypedReader reader, Value value, String list, List<String> actedOn) {
         if (!(value.node() instanceof Mapping mapping)) {
-            return reader.refuse(value, "each item of %s is a mapping".formatted(list));
+            return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
         }
         mapping.entries().forEach((field, node) -> {
             if (!actedOn.contains(field)) {
@@ -99,12 +104,12 @@ final class RecordFields {
     }
 
     Optional<String> text(String field) {
-        return get(field).flatMap(at -> reader.text(at, field + " is text"));
+        return get(field).flatMap(at -> reader.text(at, field + " must be a string"));
     }
 
     /** A word of SQL that is no quoted name: an encoding, a locale. */
     Optional<String> word(String field) {
-        var rule = field + " is a name of letters, digits and . _ @ -";
+        var rule = field + " must contain only letters, digits and . _ @ -";
         return given(field)
                 .flatMap(at -> reader.text(at, rule)
                         .filter(text -> text.matches("[A-Za-z0-9._@-]{1,63}"))
@@ -113,8 +118,8 @@ final class RecordFields {
 
     int connectionLimit() {
         return get("connlimit")
-                .flatMap(at ->
-                        reader.integer(at, -1, 262_143, "connlimit is a number of connections, or -1 for no limit"))
+                .flatMap(at -> reader.integer(
+                        at, -1, 262_143, "connlimit must be a number of connections up to 262143, or -1 for no limit"))
                 .map(Math::toIntExact)
                 .orElse(-1);
     }
@@ -145,12 +150,13 @@ final class RecordFields {
                                 Kind.NOT_ACTED_ON_YET,
                                 key,
                                 item.field(field, node),
-                                () -> key + " is known, not acted on yet");
+                                () -> key + " is not supported in this version and is ignored");
             }
         });
         return fields.get("name")
                 .map(node -> item.field("name", node))
-                .or(() -> reader.refuse(item, "an item of %s is a name, or a mapping with a name".formatted(list)));
+                .or(() -> reader.refuse(
+                        item, "each item of %s must be a name, or a mapping with a name".formatted(list)));
     }
 
     /** Whether an item that is written as text, or as a mapping with a name and more, is to be there. */
@@ -158,7 +164,7 @@ final class RecordFields {
         if (!(item.node() instanceof Mapping fields)) {
             return true;
         }
-        var rule = "state is create, or absent";
+        var rule = "state must be create or absent";
         return fields.get("state")
                 .map(node -> item.field("state", node))
                 .filter(at -> !TypedReader.isNull(at))
@@ -183,13 +189,17 @@ final class RecordFields {
     /** Whether {@code state} wants it to be there. */
     boolean isWanted(String what) {
         var state = get("state");
-        var word = state.flatMap(at -> reader.text(at, "state is create or absent"))
+        var word = state.flatMap(at -> reader.text(at, "state must be create or absent"))
                 .orElse("create");
         switch (word) {
             case "create", "present", "absent" -> {}
             case "recreate" ->
-                reader.findings().adjusted(value, "a %s is never dropped to be created anew".formatted(what));
-            default -> state.ifPresent(at -> reader.refuse(at, "state is create or absent"));
+                reader.findings()
+                        .adjusted(
+                                value,
+                                "state recreate is ignored: an existing %s is never dropped and recreated"
+                                        .formatted(what));
+            default -> state.ifPresent(at -> reader.refuse(at, "state must be create or absent"));
         }
         return !word.equals("absent");
     }

@@ -11,7 +11,7 @@ final class ReplicationRole {
     static final String KEY = "pg_replication_username";
 
     private static final String RULE =
-            "members stream as a role of their own: letters, digits, _, - and ., not beginning with pg_, and not all or postgres";
+            "the replication role's name must contain only letters, digits and _ - ., must not start with pg_, and must not be all or postgres";
     private static final List<String> TAKEN = List.of("all", "postgres", "public", "none");
 
     private ReplicationRole() {}

@@ -75,7 +75,7 @@ final class RepositoryReader {
     }
 
     private Optional<DeclaredBackups> read() {
-        var type = word("type", "posix (a directory on the nodes) or s3", "[a-z0-9]+")
+        var type = word("type", "posix (a directory on each host) or s3", "[a-z0-9]+")
                 .orElse("posix");
         return switch (type) {
             case "posix" -> Optional.of(repository(Optional.empty(), Optional.empty()));
@@ -85,10 +85,12 @@ final class RepositoryReader {
                 if (LATER_TYPES.contains(type)) {
                     reader.findings()
                             .adjusted(
-                                    at, "repositories of type %s are for later: no backups are taken".formatted(type));
+                                    at,
+                                    "repository type %s is not supported in this version; no backups are taken"
+                                            .formatted(type));
                     yield Optional.empty();
                 }
-                yield reader.refuse(at, "type is posix (a directory on the nodes) or s3");
+                yield reader.refuse(at, "type must be posix (a directory on each host) or s3");
             }
         };
     }
@@ -98,13 +100,16 @@ final class RepositoryReader {
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Secret> access) {
         options.get("block")
                 .filter(_ -> options.flag("block", false))
-                .ifPresent(at -> reader.findings()
-                        .adjusted(at, "pgBackRest 2.45, which Debian 12 has, copies whole files: block is not used"));
+                .ifPresent(
+                        at -> reader.findings()
+                                .adjusted(
+                                        at,
+                                        "block is ignored: pgBackRest 2.45 (Debian 12) does not support block incremental backups"));
         var cipher = cipher();
         var spec = new BackupSpec(
                 word("path", "a directory, such as /pg/backup", "(/[A-Za-z0-9._@+-]{1,255}){1,32}/?"),
                 options.get("retention_full")
-                        .flatMap(at -> reader.integer(at, 1, 9999, "retention_full is a number from 1 to 9999"))
+                        .flatMap(at -> reader.integer(at, 1, 9999, "retention_full must be an integer from 1 to 9999"))
                         .map(Math::toIntExact)
                         .orElse(BackupSpec.LOCAL.retainedFull()),
                 word("retention_full_type", "count or time", "count|time")
@@ -126,15 +131,15 @@ final class RepositoryReader {
                 .toList();
         if (!missing.isEmpty()) {
             return reader.refuse(
-                    options.value(), "a repository of type s3 needs %s".formatted(String.join(", ", missing)));
+                    options.value(), "a repository of type s3 requires %s".formatted(String.join(", ", missing)));
         }
         var endpoint = word(
                 "s3_endpoint",
-                "the name of a host, such as sss.pigsty; its port is storage_port",
+                "a host name, such as sss.pigsty; set the port with storage_port",
                 "[A-Za-z0-9._-]{1,253}");
-        var region = word("s3_region", "the name of a region, such as us-east-1", "[A-Za-z0-9._-]{1,64}");
-        var bucket = word("s3_bucket", "the name of a bucket, such as pgsql", "[A-Za-z0-9][A-Za-z0-9._-]{2,62}");
-        var key = word("s3_key", "the name of an access key, without blanks", "[!-~]{1,128}");
+        var region = word("s3_region", "a region name, such as us-east-1", "[A-Za-z0-9._-]{1,64}");
+        var bucket = word("s3_bucket", "a bucket name, such as pgsql", "[A-Za-z0-9][A-Za-z0-9._-]{2,62}");
+        var key = word("s3_key", "an access key ID, without spaces", "[!-~]{1,128}");
         var inPath = word("s3_uri_style", "host or path", "host|path").filter("path"::equals);
         return endpoint.isEmpty() || region.isEmpty() || bucket.isEmpty() || key.isEmpty()
                 ? Optional.empty()
@@ -148,7 +153,7 @@ final class RepositoryReader {
                         1,
                         word(
                                 "storage_ca_file",
-                                "a file on the nodes, such as /etc/pki/ca.crt",
+                                "a file on the database hosts, such as /etc/pki/ca.crt",
                                 "(/[A-Za-z0-9._@+-]{1,255}){1,32}"),
                         options.flag("storage_verify_tls", true)));
     }
@@ -160,22 +165,25 @@ final class RepositoryReader {
         var passphrase = secret("cipher_pass");
         if (type.isPresent() && options.get("cipher_pass").isEmpty()) {
             return reader.refuse(
-                    options.get("cipher_type").orElseThrow(), "cipher_type aes-256-cbc needs a cipher_pass");
+                    options.get("cipher_type").orElseThrow(), "cipher_type aes-256-cbc requires cipher_pass");
         }
         if (passphrase.isPresent() && options.get("cipher_type").isEmpty()) {
             return reader.refuse(
-                    options.get("cipher_pass").orElseThrow(), "cipher_pass needs a cipher_type, none or aes-256-cbc");
+                    options.get("cipher_pass").orElseThrow(), "cipher_pass requires cipher_type (none or aes-256-cbc)");
         }
         return passphrase.filter(_ -> type.isPresent());
     }
 
     private Optional<Secret> secret(String option) {
-        return word(option, "1 to 1024 characters on one line, without a blank at either end", "\\S(?:.{0,1022}\\S)?")
+        return word(
+                        option,
+                        "1 to 1024 characters on one line, without leading or trailing spaces",
+                        "\\S(?:.{0,1022}\\S)?")
                 .map(Secret::new);
     }
 
     private Optional<Long> size(String option, long least) {
-        var rule = "%s is a number of bytes, from %d on, such as 20MiB".formatted(option, least);
+        var rule = "%s must be a size of at least %d bytes, such as 20MiB".formatted(option, least);
         return options.get(option)
                 .flatMap(at -> reader.text(at, rule)
                         .flatMap(RepositoryReader::bytes)
@@ -195,7 +203,7 @@ final class RepositoryReader {
 
     /** The text of an option that looks like that. */
     private Optional<String> word(String option, String what, String shape) {
-        var rule = "%s is %s".formatted(option, what);
+        var rule = "%s must be %s".formatted(option, what);
         return options.get(option)
                 .flatMap(at -> reader.text(at, rule)
                         .filter(text -> text.matches(shape))

@@ -63,10 +63,10 @@ final class RoleReader {
     static final List<RoleName> OURS = List.of(SUPERUSER, new RoleName("replicator"));
 
     static final String NAME_RULE =
-            "a role name has 1 to 63 bytes, no control characters, does not begin with pg_, and is not public or none";
+            "a role name must have 1 to 63 bytes and no control characters, must not start with pg_, and must not be public or none";
     private static final String MEMBER_RULE =
-            "a granted role is declared in pg_users, is PostgreSQL's own (pg_...), or is one of dbrole_readonly, "
-                    + "dbrole_readwrite, dbrole_admin, dbrole_offline";
+            "a granted role must be in pg_users, a predefined role (pg_...), or one of dbrole_readonly,"
+                    + " dbrole_readwrite, dbrole_admin, dbrole_offline";
 
     private final TypedReader reader;
     private final List<KnownAccount> accounts;
@@ -127,7 +127,7 @@ final class RoleReader {
 
     private Stream<RecordFields> records(Optional<Value> list, String key) {
         return list.stream()
-                .flatMap(value -> reader.list(value, key + " is a list of users").stream())
+                .flatMap(value -> reader.list(value, key + " must be a list of users").stream())
                 .flatMap(item -> RecordFields.of(reader, item, key, ACTED_ON, LATER).stream());
     }
 
@@ -138,7 +138,7 @@ final class RoleReader {
                 .filter(name -> isOurs(new RoleName(name)))
                 .isPresent();
         if (ours) {
-            reader.findings().adjusted(fields.value(), "Matriarch keeps this role itself");
+            reader.findings().adjusted(fields.value(), "this role is managed by Matriarch; the declaration is ignored");
         }
         return ours;
     }
@@ -152,7 +152,7 @@ final class RoleReader {
             if (fields.isWanted("role")) {
                 wanted.put(name, fields);
             } else if (DEFAULT_ROLES.contains(name)) {
-                reader.refuse(fields.value(), "the groups that others are granted to stay");
+                reader.refuse(fields.value(), "the default group roles cannot be dropped");
             } else {
                 dropped.add(Farewell.to(Farewell.Kind.ROLE, name.value()));
             }
@@ -174,13 +174,14 @@ final class RoleReader {
             return false;
         }
         if (isOurs(name)) {
-            reader.refuse(at, "Matriarch keeps the roles postgres and %s itself".formatted(replicator));
+            reader.refuse(
+                    at,
+                    "the roles postgres and %s are managed by Matriarch and cannot be declared".formatted(replicator));
             return false;
         }
         var before = places.putIfAbsent(name, at);
         if (before != null) {
-            reader.refuse(
-                    at, "a role is declared once in a cluster; this one also at line %d".formatted(before.line()));
+            reader.refuse(at, "duplicate role: also declared at line %d".formatted(before.line()));
             return false;
         }
         return true;
@@ -226,7 +227,7 @@ final class RoleReader {
     /** Of two ends the distribution takes the one in days. */
     private RoleDetails details(RecordFields fields, Memberships memberships) {
         var days = fields.get("expire_in")
-                .flatMap(at -> reader.integer(at, 1, 100_000, "expire_in is a number of days, from 1"))
+                .flatMap(at -> reader.integer(at, 1, 100_000, "expire_in must be a number of days from 1 to 100000"))
                 .map(Math::toIntExact);
         var until = fields.get("expire_at").flatMap(this::expiry);
         return new RoleDetails(
@@ -239,7 +240,7 @@ final class RoleReader {
 
     private Optional<Instant> expiry(Value at) {
         var rule =
-                "expire_at is infinity, or a day, such as 2030-12-31, on which its password ends as the day begins (UTC)";
+                "expire_at must be infinity or a date, such as 2030-12-31; the password expires at 00:00 UTC on that date";
         var text = at.node() instanceof Scalar scalar ? scalar.text() : "";
         if (text.equals("infinity")) {
             return Optional.of(RoleDetails.FOREVER);
@@ -253,16 +254,17 @@ final class RoleReader {
     }
 
     private Optional<Secret> password(RoleName name, Value at) {
-        var rule = "a password is text of 1 to 1024 characters";
+        var rule = "password must be a string of 1 to 1024 characters";
         var password = reader.text(at, rule)
                 .filter(text -> !text.isEmpty() && text.length() <= 1024)
                 .map(Secret::new);
         if (password.filter(Secret::isHash).isPresent()) {
             if (name.equals(MetricsSpec.ROLE.name())) {
-                return reader.refuse(at, "exporters log in with this password, so it is no hash");
+                return reader.refuse(
+                        at, "must be a plain-text password, not a hash, because the exporters log in with it");
             }
             if (password.get().value().startsWith("md5")) {
-                reader.findings().adjusted(at, "an MD5 hash is good only where rules of access say auth: md5");
+                reader.findings().adjusted(at, "an MD5 hash works only with access rules that have auth: md5");
             }
         }
         return password.or(() -> reader.refuse(at, rule));
@@ -278,12 +280,12 @@ final class RoleReader {
     private Memberships memberships(RoleName name, RecordFields fields, SortedSet<RoleName> declared) {
         var memberships = new LinkedHashMap<RoleName, Boolean>();
         var grants = new TreeMap<RoleName, Grant>();
-        for (var item : fields.list("roles", "roles is a list of role names")) {
+        for (var item : fields.list("roles", "roles must be a list of role names")) {
             var wanted = RecordFields.isWanted(reader, item);
             RecordFields.nameOf(reader, item, "pg_users[].roles", "state", "admin", "set", "inherit")
                     .flatMap(at -> reader.named(at, MEMBER_RULE, RoleName::new)
                             .filter(role -> !wanted || isKnown(role, declared) || refused(at, MEMBER_RULE))
-                            .filter(role -> !role.equals(name) || refused(at, "a role is no member of itself")))
+                            .filter(role -> !role.equals(name) || refused(at, "a role cannot be a member of itself")))
                     .ifPresent(role -> {
                         memberships.put(role, wanted);
                         grants.put(role, grant(role, item));

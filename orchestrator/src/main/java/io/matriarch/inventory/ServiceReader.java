@@ -14,12 +14,12 @@ final class ServiceReader {
             List.of("name", "port", "ip", "dest", "check", "selector", "backup", "maxconn", "balance", "options");
 
     private static final String SUFFIX_RULE =
-            "the name of a service is a single word; its cluster's name comes before it";
-    private static final String DESTINATION_RULE = "dest is default, postgres, pgbouncer or a port";
+            "a service name must be a single word; the cluster name is added as a prefix";
+    private static final String DESTINATION_RULE = "dest must be default, postgres, pgbouncer or a port number";
     private static final String CHECK_RULE =
-            "check is a path that the agents answer, such as /primary or /replica?lag=16MB";
+            "check must be a health check path of the agent, such as /primary or /replica?lag=16MB";
     private static final String BALANCE_RULE =
-            "balance is one of HAProxy's algorithms: roundrobin, static-rr, leastconn, first, source, random";
+            "balance must be one of the HAProxy algorithms roundrobin, static-rr, leastconn, first, source, random";
 
     private final TypedReader reader;
     private final Destinations destinations;
@@ -92,7 +92,7 @@ final class ServiceReader {
                 reader.findings()
                         .error(
                                 at,
-                                "each service has a port of its own; %s and %s both have %d"
+                                "port conflict: the services %s and %s both use port %d"
                                         .formatted(before.suffix(), service.suffix(), service.port()));
             }
         }
@@ -100,7 +100,7 @@ final class ServiceReader {
 
     private List<ServiceSpec> list(Value value, String key) {
         var services = new ArrayList<ServiceSpec>();
-        for (var item : reader.list(value, key + " is a list of services")) {
+        for (var item : reader.list(value, key + " must be a list of services")) {
             RecordFields.of(reader, item, key, ACTED_ON, List.of())
                     .flatMap(this::service)
                     .ifPresent(services::add);
@@ -115,7 +115,7 @@ final class ServiceReader {
                         .or(() -> reader.refuse(at, SUFFIX_RULE)));
         var port = fields.get("port")
                 .map(reader::port)
-                .orElseGet(() -> reader.refuse(fields.value(), "a service has a port of its own"));
+                .orElseGet(() -> reader.refuse(fields.value(), "a service must have a port"));
         var selector = fields.get("selector").map(this::expression).orElse(Optional.of(ServiceSpec.ALL));
         if (name.isEmpty() || port.isEmpty() || selector.isEmpty()) {
             return Optional.empty();
@@ -129,7 +129,8 @@ final class ServiceReader {
                 selector.get(),
                 fields.get("backup").flatMap(this::expression),
                 fields.get("maxconn")
-                        .flatMap(at -> reader.integer(at, 1, 1_000_000, "maxconn is a number of connections"))
+                        .flatMap(at -> reader.integer(
+                                at, 1, 1_000_000, "maxconn must be a number of connections from 1 to 1000000"))
                         .map(Math::toIntExact)
                         .orElse(ServiceSpec.USUAL_CONNECTIONS),
                 fields.get("balance").flatMap(this::balance).orElse("roundrobin"),
@@ -138,10 +139,10 @@ final class ServiceReader {
 
     /** {@code *} stands for the node's own address: its port may not be taken on others that share the machine. */
     private Optional<String> address(Value at) {
-        var text = reader.text(at, "ip is an IP address, or *");
+        var text = reader.text(at, "ip must be an IP address or *");
         return text.filter("*"::equals).isPresent()
                 ? Optional.empty()
-                : Identity.address(at, reader, "ip is an IP address, or *").map(Object::toString);
+                : Identity.address(at, reader, "ip must be an IP address or *").map(Object::toString);
     }
 
     private Optional<Integer> destination(Value at) {
@@ -167,19 +168,19 @@ final class ServiceReader {
 
     /** They stand in a line of HAProxy's configuration, which HAProxy itself judges. */
     private Optional<String> options(Value at) {
-        var rule = "options are HAProxy's server options, in one line";
+        var rule = "options must be HAProxy server options on one line";
         return reader.text(at, rule)
                 .filter(text -> text.chars().allMatch(c -> c >= ' ' && c < 127 && c != '#'))
                 .or(() -> reader.refuse(at, rule));
     }
 
     private Optional<String> expression(Value at) {
-        return reader.text(at, "this is a JMESPath expression, such as \"[]\"").flatMap(text -> {
+        return reader.text(at, "must be a JMESPath expression, such as \"[]\"").flatMap(text -> {
             try {
                 Selector.parse(text);
                 return Optional.of(text);
             } catch (IllegalArgumentException malformed) {
-                return reader.refuse(at, "no JMESPath expression: " + malformed.getMessage());
+                return reader.refuse(at, "invalid JMESPath expression: " + malformed.getMessage());
             }
         });
     }

@@ -80,7 +80,7 @@ final class SettingsReader {
             reader.findings()
                     .error(
                             host.get("pg_pitr").orElse(host.where()),
-                            "pg_pitr needs pgbackrest_method, which says in which repository the backup is");
+                            "pg_pitr requires pgbackrest_method, which names the repository that holds the backup");
         }
         return new DeclaredSettings(
                 new ClusterSettings(
@@ -158,7 +158,7 @@ final class SettingsReader {
 
     private List<Value> items(HostVariables host, String key) {
         return host.get(key)
-                .map(value -> reader.list(value, key + " is a list of names"))
+                .map(value -> reader.list(value, key + " must be a list of names"))
                 .orElse(List.of());
     }
 
@@ -171,7 +171,7 @@ final class SettingsReader {
         host.get("pg_rpo")
                 .filter(_ -> declared > 0)
                 .ifPresent(value -> reader.findings()
-                        .adjusted(value, "pg_conf crit.yml wants nothing lost, so pg_rpo is taken as 0"));
+                        .adjusted(value, "pg_conf crit.yml implies no data loss, so pg_rpo is treated as 0"));
         return 0;
     }
 
@@ -188,12 +188,12 @@ final class SettingsReader {
         if (value.text().filter("auto"::equals).isPresent()) {
             return Optional.empty();
         }
-        return reader.integer(value, 10, 262_143, "pg_max_conn is an integer from 10 to 262143, or auto")
+        return reader.integer(value, 10, 262_143, "pg_max_conn must be an integer from 10 to 262143, or auto")
                 .map(String::valueOf);
     }
 
     private Optional<String> libraries(Value value) {
-        var rule = "pg_libs is a list of library names, separated by commas";
+        var rule = "pg_libs must be a comma-separated list of library names";
         var names = new ArrayList<String>();
         if (value.node() instanceof Sequence) {
             reader.list(value, rule).forEach(item -> reader.text(item, rule).ifPresent(names::add));

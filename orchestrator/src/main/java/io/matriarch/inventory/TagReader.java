@@ -30,13 +30,16 @@ final class TagReader {
             List.of("nofailover", "noloadbalance", "nosync", "clonefrom", "replicatefrom", "failover_priority");
     private static final Pattern TAG = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]{0,62}");
     private static final String TAG_RULE =
-            "a tag is a word with a text, a number, true or false; those with a meaning are " + String.join(", ", TAGS);
-    private static final String PRIORITY_RULE = "failover_priority is an integer from 0, which is nofailover, to 1000";
+            "a tag must be a single word with a string, number or boolean value; the tags with an effect are "
+                    + String.join(", ", TAGS);
+    private static final String PRIORITY_RULE =
+            "failover_priority must be an integer from 0 (same as nofailover) to 1000";
     private static final String MEMBER_RULE =
-            "replicatefrom is the name of another member of the cluster, such as pg-test-2, and no member streams from itself in the end";
+            "replicatefrom must name another member of the cluster, such as pg-test-2, and must not form a replication cycle";
 
     private static final Pattern DELAY = Pattern.compile("([0-9]{1,10})\\s*(ms|s|min|h|d)?");
-    private static final String DELAY_RULE = "pg_delay is a number with ms, s, min, h or d, such as 1h; at most 24d";
+    private static final String DELAY_RULE =
+            "pg_delay must be a number with ms, s, min, h or d, such as 1h, and at most 24d";
 
     private final TypedReader reader;
 
@@ -50,7 +53,7 @@ final class TagReader {
         var tags = new InstanceTags(
                 host.get("pg_offline_query").flatMap(reader::bool).orElse(false),
                 host.get("pg_weight")
-                        .flatMap(value -> reader.integer(value, 0, 255, "pg_weight is an integer from 0 to 255"))
+                        .flatMap(value -> reader.integer(value, 0, 255, "pg_weight must be an integer from 0 to 255"))
                         .map(Math::toIntExact)
                         .orElse(InstanceTags.DEFAULT_WEIGHT),
                 Optional.of(patroni(member, members)).filter(some -> !some.equals(PatroniTags.NONE)),
@@ -68,7 +71,7 @@ final class TagReader {
                             Kind.NOT_ACTED_ON_YET,
                             "pg_delay",
                             value,
-                            () -> "only instances with pg_role: delayed are late, and standby clusters");
+                            () -> "pg_delay applies only to instances with pg_role: delayed and to standby clusters");
         }
         return wanted.filter(_ -> counts);
     }
@@ -103,7 +106,8 @@ final class TagReader {
 
     private PatroniTags patroni(Identity member, List<Identity> members) {
         var declared = member.host().get("patroni_tags");
-        var mapping = declared.flatMap(value -> reader.mapping(value, "patroni_tags is a mapping of tags to values"));
+        var mapping =
+                declared.flatMap(value -> reader.mapping(value, "patroni_tags must be a mapping of tags to values"));
         var others = new TreeMap<String, String>();
         mapping.ifPresent(tags -> tags.entries().forEach((name, node) -> {
             if (!TAGS.contains(name)) {
@@ -180,7 +184,8 @@ final class TagReader {
             var late = known.flatMap(Identity::role).filter(role -> role == DeclaredRole.DELAYED);
             if (late.isPresent()) {
                 return reader.refuse(
-                        value, "nobody streams by way of a delayed member: it may receive nothing for that long");
+                        value,
+                        "a delayed replica cannot be the upstream of another replica: it may receive no WAL for the length of its delay");
             }
             if (known.isEmpty() || passed.contains(current)) {
                 return reader.refuse(value, MEMBER_RULE);

@@ -29,20 +29,21 @@ final class TuningReader {
         var names = Arrays.stream(TuningSpec.Kind.values())
                 .map(TuningReader::template)
                 .collect(Collectors.joining(", "));
-        return reader.text(value, "pg_conf is the name of a template: " + names).flatMap(name -> {
-            var known = Arrays.stream(TuningSpec.Kind.values())
-                    .filter(kind ->
-                            template(kind).equals(name) || template(kind).equals(name + ".yml"))
-                    .findFirst();
-            if (known.isEmpty()) {
-                reader.findings()
-                        .adjusted(
-                                value,
-                                "template %s is not known here; it is taken as %s"
-                                        .formatted(name, template(TuningSpec.USUAL.kind())));
-            }
-            return known;
-        });
+        return reader.text(value, "pg_conf must be one of the templates " + names)
+                .flatMap(name -> {
+                    var known = Arrays.stream(TuningSpec.Kind.values())
+                            .filter(kind -> template(kind).equals(name)
+                                    || template(kind).equals(name + ".yml"))
+                            .findFirst();
+                    if (known.isEmpty()) {
+                        reader.findings()
+                                .adjusted(
+                                        value,
+                                        "unknown template %s; using %s"
+                                                .formatted(name, template(TuningSpec.USUAL.kind())));
+                    }
+                    return known;
+                });
     }
 
     static String template(TuningSpec.Kind kind) {
@@ -58,7 +59,7 @@ final class TuningReader {
                 .filter(share -> share > 0 && share <= MOST)
                 .or(() -> reader.refuse(
                         value,
-                        "pg_shared_buffer_ratio is PostgreSQL's share of the memory, above 0 and at most %s"
+                        "pg_shared_buffer_ratio must be a fraction of the host's memory, above 0 and at most %s"
                                 .formatted(MOST)));
     }
 }

@@ -42,7 +42,8 @@ final class TypedReader {
     }
 
     Optional<Integer> port(Value value) {
-        return integer(value, 1, 65_535, "a port is an integer from 1 to 65535").map(Math::toIntExact);
+        return integer(value, 1, 65_535, "a port must be an integer from 1 to 65535")
+                .map(Math::toIntExact);
     }
 
     private Optional<Long> number(Value value, Scalar scalar) {
@@ -52,7 +53,7 @@ final class TypedReader {
                 var parsed = scalar.text().matches("-?(0|[1-9][0-9]{0,17})")
                         ? Optional.of(Long.parseLong(scalar.text()))
                         : Optional.<Long>empty();
-                parsed.ifPresent(n -> findings.adjusted(value, "the text '%d' is taken as a number".formatted(n)));
+                parsed.ifPresent(n -> findings.adjusted(value, "the string '%d' is treated as a number".formatted(n)));
                 yield parsed;
             }
             case DECIMAL, BOOLEAN, NULL, TIMESTAMP, ENCRYPTED -> Optional.empty();
@@ -61,7 +62,7 @@ final class TypedReader {
 
     /** True or false, also as one of the words that Ansible takes for them. */
     Optional<Boolean> bool(Value value) {
-        var rule = "true or false, yes or no, on or off";
+        var rule = "must be true or false (or yes, no, on, off)";
         return scalar(value, rule)
                 .flatMap(scalar -> switch (scalar.kind()) {
                     case BOOLEAN, STRING -> truth(scalar.text());
@@ -93,18 +94,19 @@ final class TypedReader {
             case INTEGER -> text.matches("-?(0|[1-9][0-9]{0,17})") ? Optional.of(text) : refuse(value, QUOTE_IT);
             case DECIMAL, BOOLEAN, TIMESTAMP -> refuse(value, QUOTE_IT);
             case NULL -> refuse(value, rule);
-            case ENCRYPTED ->
-                refuse(value, "a value that ansible-vault has encrypted cannot be read; decrypt it first");
+            case ENCRYPTED -> refuse(value, "values encrypted with ansible-vault are not supported; decrypt it first");
         };
     }
 
-    private static final String QUOTE_IT = "YAML does not take this for text; put it in quotes";
+    private static final String QUOTE_IT = "YAML does not parse this value as a string; put it in quotes";
 
     private Optional<String> plain(Value value, String text) {
         if (text.contains("{{") || text.contains("{%")) {
-            return refuse(value, "templates are not evaluated here; write the value itself");
+            return refuse(value, "Jinja templates are not evaluated; use a literal value");
         }
-        return text.chars().anyMatch(c -> c == 0) ? refuse(value, "text has no NUL characters") : Optional.of(text);
+        return text.chars().anyMatch(c -> c == 0)
+                ? refuse(value, "a string must not contain NUL characters")
+                : Optional.of(text);
     }
 
     /** The text of the file of that name; where it did not come along, {@code without} is what people are told. */

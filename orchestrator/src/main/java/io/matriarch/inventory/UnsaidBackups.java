@@ -49,9 +49,11 @@ public final class UnsaidBackups {
             }
         });
         var notices = new ArrayList<>(inventory.notices());
-        notice(with, "backed up on the disk of whoever leads, two full backups and their WAL; %s: false does without")
+        notice(
+                        with,
+                        "backups are enabled by default, on the primary's local disk, retaining two full backups and their WAL; set %s: false to disable them")
                 .ifPresent(notices::add);
-        notice(without, "not backed up; %s: true begins with that, false ends this notice")
+        notice(without, "backups are not enabled; set %s: true to enable them, or false to silence this notice")
                 .ifPresent(notices::add);
         return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
     }

@@ -17,9 +17,8 @@ import java.util.regex.Pattern;
 final class UpstreamReader {
 
     /** Of a replica it is about a cascade. */
-    static final String RULE =
-            "pg_upstream is, on a primary, the address of a server outside of the cluster, such as 10.10.10.11 or"
-                    + " 10.10.10.11:5436, and on a replica that of another member";
+    static final String RULE = "pg_upstream must be an address outside the cluster on a primary, such as 10.10.10.11 or"
+            + " 10.10.10.11:5436, and the address of another member on a replica";
 
     private static final Pattern WITH_PORT = Pattern.compile("([^:]+):([0-9]{1,5})");
 
@@ -45,8 +44,7 @@ final class UpstreamReader {
                         primary.host().get("pg_delay").flatMap(new TagReader(reader)::interval)));
         upstream.flatMap(_ -> primary.host().get("pg_pitr"))
                 .filter(value -> !TypedReader.isNull(value))
-                .ifPresent(
-                        value -> reader.refuse(value, "data comes from a backup or from pg_upstream, not from both"));
+                .ifPresent(value -> reader.refuse(value, "pg_pitr and pg_upstream cannot be used together"));
         return upstream;
     }
 

@@ -20,7 +20,7 @@ final class ValueParsers {
 
     static Optional<Duration> rto(TypedReader reader, Value value) {
         var shortest = Timings.SHORTEST_RTO.toSeconds();
-        var rule = "pg_rto is the bound on a failover's outage in whole seconds, from %d to %d, such as 30 or 30s"
+        var rule = "pg_rto must be the maximum failover outage in whole seconds, from %d to %d, such as 30 or 30s"
                 .formatted(shortest, LONGEST_RTO_SECONDS);
         return value.text()
                 .flatMap(text -> rtoWord(text)
@@ -51,11 +51,11 @@ final class ValueParsers {
                         value,
                         0,
                         Long.MAX_VALUE,
-                        "pg_rpo is a number of bytes, 0 (lose nothing) or more, such as 1048576 or 1MB"));
+                        "pg_rpo must be a size in bytes, 0 (no data loss) or more, such as 1048576 or 1MB"));
     }
 
     static Optional<String> namespace(TypedReader reader, Value value) {
-        var rule = "pg_namespace is a path in etcd, such as /pg";
+        var rule = "pg_namespace must be an etcd key prefix, such as /pg";
         return reader.text(value, rule)
                 .filter(text -> text.matches("(/[A-Za-z0-9._-]{1,64}){1,8}/?"))
                 .map(text -> text.endsWith("/") ? text : text + "/")
@@ -63,17 +63,17 @@ final class ValueParsers {
     }
 
     static Optional<Integer> version(TypedReader reader, Value value) {
-        return reader.integer(value, 10, 99, "pg_version is PostgreSQL's major version, such as 15")
+        return reader.integer(value, 10, 99, "pg_version must be a PostgreSQL major version, such as 15")
                 .map(Math::toIntExact);
     }
 
     static Optional<Integer> poolerPort(TypedReader reader, Value value) {
-        var rule = "pgbouncer_port is a port from 1 to 65534; it and the next one are the pooler's, and nobody else's";
+        var rule = "pgbouncer_port must be a port from 1 to 65534; PgBouncer also uses the next port";
         return reader.integer(value, 1, 65_534, rule).map(Math::toIntExact);
     }
 
     static Parser<String> word(String key) {
-        var rule = key + " is a name of letters, digits and . _ @ -";
+        var rule = key + " must contain only letters, digits and . _ @ -";
         return (reader, value) -> reader.text(value, rule)
                 .filter(text -> text.matches("[A-Za-z0-9._@-]{1,63}"))
                 .or(() -> reader.refuse(value, rule));

@@ -27,14 +27,15 @@ final class VirtualAddresses {
         var at = host.get("pg_vip_address").orElse(host.where());
         var address = declared.address();
         if (nodes.contains(address.value())) {
-            findings.error(at, "a virtual address is no node's own; %s is a host here".formatted(address));
+            findings.error(
+                    at,
+                    "the virtual IP must not be the address of a host; %s is a host in this inventory"
+                            .formatted(address));
         }
         var before = owners.putIfAbsent(address, cluster);
         if (before != null && !before.equals(cluster)) {
             findings.error(
-                    at,
-                    "each cluster has a virtual address of its own; %s and %s both have %s"
-                            .formatted(before, cluster, address));
+                    at, "a virtual IP must be unique; %s and %s both use %s".formatted(before, cluster, address));
         }
     }
 }

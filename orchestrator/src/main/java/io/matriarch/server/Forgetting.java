@@ -67,7 +67,7 @@ final class Forgetting implements AutoCloseable {
                 }
             }
         } catch (ExecutionException | TimeoutException | RuntimeException later) {
-            LOG.debug("not all removed clusters were seen to", later);
+            LOG.debug("secret cleanup of removed clusters is incomplete", later);
         }
     }
 
@@ -78,7 +78,7 @@ final class Forgetting implements AutoCloseable {
         var last = log.at(cluster, Long.MAX_VALUE);
         if (last.state().leftNothing()) {
             secrets.forget(cluster, last.sequence());
-            LOG.info("{} is removed with its data, and its secrets are forgotten", cluster);
+            LOG.info("deleted the secrets of {}, which was removed with its data", cluster);
         }
         seenTo.put(cluster, last.sequence());
     }

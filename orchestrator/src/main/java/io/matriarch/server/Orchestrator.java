@@ -115,7 +115,7 @@ public final class Orchestrator implements AutoCloseable {
                                 InstantSource.system())),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
-        parts.push(() -> await(http.stop(), "the HTTP API does not stop"));
+        parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
         address = http.address();
         becomeReady(clusters, blocking);
         keep(SignpostKeeper.start(
@@ -141,7 +141,7 @@ public final class Orchestrator implements AutoCloseable {
                                 ready.set(true);
                                 log.info("ready, {} clusters", views.size());
                             } else if (!blocking.isShutdown()) {
-                                log.warn("clusters do not answer: {}", failure.toString());
+                                log.warn("clusters are not responding: {}", failure.toString());
                                 becomeReady(clusters, blocking);
                             }
                         },
@@ -157,7 +157,7 @@ public final class Orchestrator implements AutoCloseable {
         var system = createAkka(settings, config, journal);
         parts.push(() -> {
             system.terminate();
-            await(system.getWhenTerminated(), "the actor system does not stop");
+            await(system.getWhenTerminated(), "the actor system did not stop");
         });
         var cluster = Cluster.get(system);
         if (settings.seeds().isEmpty()) {
@@ -176,7 +176,7 @@ public final class Orchestrator implements AutoCloseable {
                     ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup()));
         } catch (RemoteTransportException unbound) {
             throw new IllegalStateException(
-                    "other orchestrators cannot be listened for on %s:%d (matriarch.cluster.listen): %s"
+                    "cannot bind the cluster port %s:%d (matriarch.cluster.listen): %s"
                             .formatted(settings.remoteHost(), settings.remotePort(), reason(unbound)),
                     unbound);
         }

@@ -123,7 +123,7 @@ public final class Server {
         try {
             return Files.readString(file);
         } catch (IOException e) {
-            throw new IllegalArgumentException("%s cannot be read: %s".formatted(file, e.getMessage()), e);
+            throw new IllegalArgumentException("cannot read %s: %s".formatted(file, e.getMessage()), e);
         }
     }
 
@@ -145,7 +145,6 @@ public final class Server {
                 .findFirst()
                 .or(() -> Optional.of(home.resolve("id_ed25519")).filter(_ -> hasSshAgent))
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "no private key in %s; name one as matriarch.ssh.identity-file, or run an ssh-agent"
-                                .formatted(home)));
+                        "no private key in %s; set matriarch.ssh.identity-file, or run an ssh-agent".formatted(home)));
     }
 }

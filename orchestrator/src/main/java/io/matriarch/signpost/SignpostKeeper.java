@@ -102,9 +102,9 @@ public final class SignpostKeeper implements AutoCloseable {
                     Stream.of(orchestrators::keep, () -> keepOtherNames(answered, silent)));
             note(kept.flatMap(files -> trouble(files).stream())
                     .findFirst()
-                    .or(() -> Optional.of("no answer from " + silent).filter(_ -> !silent.isEmpty())));
+                    .or(() -> Optional.of("no response from " + silent).filter(_ -> !silent.isEmpty())));
         } catch (ExecutionException unread) {
-            note(Optional.of("nobody knows which clusters there are"));
+            note(Optional.of("cannot read the list of clusters from the journal"));
         }
     }
 
@@ -124,7 +124,7 @@ public final class SignpostKeeper implements AutoCloseable {
         try {
             all.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException somebodyIsSilent) {
-            LOG.debug("not all clusters answer", somebodyIsSilent);
+            LOG.debug("some clusters are not responding", somebodyIsSilent);
         }
     }
 
@@ -146,8 +146,8 @@ public final class SignpostKeeper implements AutoCloseable {
     private void note(Optional<String> now) {
         if (!now.equals(trouble)) {
             now.ifPresentOrElse(
-                    why -> LOG.warn("not all targets of Prometheus and names in DNS are up to date: {}", why),
-                    () -> LOG.info("targets of Prometheus and names in DNS are up to date again"));
+                    why -> LOG.warn("some Prometheus targets and DNS records are out of date: {}", why),
+                    () -> LOG.info("Prometheus targets and DNS records are up to date again"));
             trouble = now;
         }
     }

@@ -151,16 +151,16 @@ class MatriarchConfigTest {
 
         assertThat(errors("matriarch.etcd { ca-file = \"%s\", endpoints = [\"http://a:1\"] }".formatted(certificate)))
                 .containsExactly(
-                        "m.conf:1: matriarch.etcd.endpoints: '[http://a:1]': each is https:// where there is a ca-file or a certificate-file");
+                        "m.conf:1: matriarch.etcd.endpoints: '[http://a:1]': all endpoints must be https:// when ca-file or certificate-file is set");
         assertThat(errors("matriarch.etcd.certificate-file = \"%s\"".formatted(certificate)))
-                .containsExactly("m.conf:1: matriarch.etcd.certificate-file: '%s': goes with etcd.key-file"
+                .containsExactly("m.conf:1: matriarch.etcd.certificate-file: '%s': requires etcd.key-file"
                         .formatted(certificate));
         assertThat(errors("matriarch.etcd.ca-file = \"%s\"".formatted(key)))
                 .containsExactly(
-                        "m.conf:1: matriarch.etcd.ca-file: '%s': a file with certificates in PEM".formatted(key));
+                        "m.conf:1: matriarch.etcd.ca-file: '%s': expected a PEM file with certificates".formatted(key));
         assertThat(errors("matriarch.etcd { certificate-file = \"%1$s\", key-file = \"%1$s\" }".formatted(certificate)))
                 .containsExactly(
-                        "m.conf:1: matriarch.etcd.key-file: '%s': a file with a private key in PEM, without a password"
+                        "m.conf:1: matriarch.etcd.key-file: '%s': expected a PEM file with an unencrypted private key"
                                 .formatted(certificate));
     }
 
@@ -168,18 +168,18 @@ class MatriarchConfigTest {
     void refusesUnknownKeysByNameWithASuggestion() {
         assertThat(errors("matriarch.htp.listen = x\nmatriarch.ssh.prot = 22\nmatriarch.banana = 1"))
                 .containsExactlyInAnyOrder(
-                        "m.conf:1: matriarch.htp: there is no such setting",
-                        "m.conf:2: matriarch.ssh.prot: there is no such setting; did you mean ssh.port?",
-                        "m.conf:3: matriarch.banana: there is no such setting");
+                        "m.conf:1: matriarch.htp: unknown setting",
+                        "m.conf:2: matriarch.ssh.prot: unknown setting; did you mean ssh.port?",
+                        "m.conf:3: matriarch.banana: unknown setting");
     }
 
     @Test
     void listsAllErrorsAtOnceWithLineKeyValueAndRule() {
         assertThat(errors("matriarch.ssh.port = 70000\nmatriarch.node.base-directory = relative"))
                 .containsExactlyInAnyOrder(
-                        "m.conf:1: matriarch.ssh.port: '70000': a port from 1 to 65535",
-                        "m.conf:2: matriarch.node.base-directory: 'relative': an absolute path on the nodes, of letters, "
-                                + "digits and . _ - only, without ..");
+                        "m.conf:1: matriarch.ssh.port: '70000': expected a port from 1 to 65535",
+                        "m.conf:2: matriarch.node.base-directory: 'relative': expected an absolute path on the database hosts, with"
+                                + " only letters, digits and . _ -, and without ..");
     }
 
     @ParameterizedTest
@@ -220,14 +220,14 @@ class MatriarchConfigTest {
         assertThat(invalid(ConfigLoader.load(directory.resolve("none.conf"), NO_ENVIRONMENT)))
                 .singleElement()
                 .asString()
-                .contains("none.conf: there is no such file");
+                .contains("none.conf: file not found");
     }
 
     @Test
     void refusesAnApiThatIsOpenToAllButNotOneOnLoopback() {
         assertThat(errors("matriarch.http.listen = \"0.0.0.0:7400\""))
-                .containsExactly("m.conf:1: matriarch.http.listen: '0.0.0.0:7400': anything but loopback needs "
-                        + "http.token (or MATRIARCH_TOKEN in the environment)");
+                .containsExactly(
+                        "m.conf:1: matriarch.http.listen: '0.0.0.0:7400': a non-loopback address requires http.token (or MATRIARCH_TOKEN in the environment)");
         assertThat(loaded(ConfigLoader.parse("m.conf", "matriarch.http.listen = \"[::1]:1\"", NO_ENVIRONMENT)))
                 .isNotNull();
     }

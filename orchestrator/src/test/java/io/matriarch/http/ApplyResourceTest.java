@@ -118,8 +118,8 @@ class ApplyResourceTest {
         var second = apply(inventory.replace("hunter9", "hunter0"), false);
         assertThat(second.json().path("steps").findValuesAsText("sentence"))
                 .filteredOn(what -> what.contains("password"))
-                .containsExactly("pg-new: the declared password of replicator is not acted on:"
-                        + " the cluster keeps the one that it was built with");
+                .containsExactly(
+                        "pg-new: the declared password of replicator is ignored: the cluster keeps the password it was created with");
         assertThat(api.secrets.get(NEW, "replicator")).contains(new Secret("hunter9"));
         assertThat(first.response().body() + second.response().body() + api.clusters.commands())
                 .doesNotContain("hunter");
@@ -159,7 +159,7 @@ class ApplyResourceTest {
 
         var second = apply(inventory.replace("hunter4", "hunter6"), false);
         assertThat(second.json().path("steps").findValuesAsText("sentence"))
-                .anyMatch(what -> what.endsWith("change the password of the repository of backups"));
+                .anyMatch(what -> what.endsWith("change the password of the backup repository"));
         var backups = spec().settings().around().backups().orElseThrow();
         assertThat(backups.s3().orElseThrow().secretRevision()).isEqualTo(2);
         assertThat(backups.cipherRevision()).contains(1);
@@ -188,7 +188,7 @@ class ApplyResourceTest {
         assertThat(steps.findValuesAsText("sentence"))
                 .contains(
                         "pg-test: repair role app: CREATE ROLE \"app\"",
-                        "pg-test: whether somebody has changed roles or databases by hand is not known: database shop: no answer");
+                        "pg-test: cannot check roles and databases for manual changes: database shop: no answer");
         assertThat(steps.findValuesAsText("kind"))
                 .contains("repair", "change-settings")
                 .doesNotContain("unchanged");

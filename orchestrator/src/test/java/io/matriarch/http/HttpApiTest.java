@@ -270,7 +270,7 @@ class HttpApiTest {
     void pointsAtTheFieldThatIsWrong() throws Exception {
         var reply = api.post("/v1/clusters/pg-test/instances", "{\"seq\":\"three\",\"address\":\"10.0.0.3\"}");
         assertThat(reply.json().at("/errors/0/path").asText()).isEqualTo("/seq");
-        assertThat(reply.json().at("/errors/0/rule").asText()).isEqualTo("a whole number is expected");
+        assertThat(reply.json().at("/errors/0/rule").asText()).isEqualTo("expected an integer");
         assertThat(reply.response().body()).doesNotContain("three", "java", "jackson");
     }
 

@@ -39,8 +39,7 @@ class ApplyPlanTest {
     void registersWhatIsNotThere() {
         assertThat(sentences(ordersWith(), Map.of()))
                 .containsExactly(
-                        "orders: build the cluster: orders-1 on 10.1.0.1 (primary), orders-2 on 10.1.0.2 (replica), "
-                                + "orders-3 on 10.1.0.3 (offline)");
+                        "orders: create the cluster: orders-1 on 10.1.0.1 (primary), orders-2 on 10.1.0.2 (replica), orders-3 on 10.1.0.3 (offline)");
     }
 
     @Test
@@ -135,13 +134,13 @@ class ApplyPlanTest {
         assertThat(sentences(ordersWith("pg_parameters: { max_connections: 200 }"), Map.of(ORDERS, before)))
                 .containsExactly(
                         "orders: change pg_parameters.max_connections ('100' to '200')",
-                        "orders: restart one instance after the other for max_connections: orders-2, orders-3, orders-1");
+                        "orders: rolling restart for max_connections: orders-2, orders-3, orders-1");
         assertThat(sentences(
                         ordersWith("pg_parameters: { max_connections: 100, pg_stat_statements.max: 500 }"),
                         Map.of(ORDERS, before)))
                 .last()
                 .asString()
-                .contains("if PostgreSQL needs that for pg_stat_statements.max");
+                .contains("if required for pg_stat_statements.max");
 
         var waiting = new TreeMap<String, String>();
         waiting.put("shared_buffers", "128MB");
@@ -153,7 +152,7 @@ class ApplyPlanTest {
                 T0);
         assertThat(((ApplyPlan.Outcome.Planned) plan).plan().steps().stream().map(PlanStep::sentence))
                 .containsExactly(
-                        "orders: restart one instance after the other for shared_buffers: orders-2",
+                        "orders: rolling restart for shared_buffers: orders-2",
                         "orders: orders-2: waits for a restart: shared_buffers is still 128MB");
     }
 
@@ -167,10 +166,9 @@ class ApplyPlanTest {
 
         assertThat(sentences(after, Map.of(ORDERS, running(before))))
                 .containsExactly(
-                        "orders: restart one instance after the other for shared_buffers: orders-3",
-                        "orders: on orders-3 alone change pg_parameters.shared_buffers (new),"
-                                + " pg_parameters.work_mem ('4MB' to '1GB'), pg_hba_rules");
-        assertThat(sentences(after, Map.of(ORDERS, running(after)))).containsExactly("orders: is as declared");
+                        "orders: rolling restart for shared_buffers: orders-3",
+                        "orders: on orders-3 only, change pg_parameters.shared_buffers (new), pg_parameters.work_mem ('4MB' to '1GB'), pg_hba_rules");
+        assertThat(sentences(after, Map.of(ORDERS, running(after)))).containsExactly("orders: no changes");
         assertThat(sentences(after.replace("4MB", "8MB"), Map.of(ORDERS, running(after))))
                 .containsExactly("orders: change pg_parameters.work_mem ('4MB' to '8MB')");
     }
@@ -184,12 +182,12 @@ class ApplyPlanTest {
 
         assertThat(sentences(text, Map.of(ORDERS, before)))
                 .containsExactly(
-                        "orders: DROP database old with all that is in it, and end whatever is connected to it",
-                        "orders: DROP role gone and end its sessions; what it owns goes to postgres");
+                        "orders: DROP database old with all its data, and terminate its sessions",
+                        "orders: DROP role gone and terminate its sessions; its objects are reassigned to postgres");
 
         var spec = spec(text);
         var dropped = new ClusterSpec(ORDERS, spec.settings().datedAt(T0), spec.instances());
-        assertThat(sentences(text, Map.of(ORDERS, running(dropped)))).containsExactly("orders: is as declared");
+        assertThat(sentences(text, Map.of(ORDERS, running(dropped)))).containsExactly("orders: no changes");
     }
 
     @Test
@@ -199,7 +197,7 @@ class ApplyPlanTest {
         var state = running(new ClusterSpec(ORDERS, spec.settings().datedAt(T0), spec.instances()));
 
         assertThat(sentences(text, Map.of(ORDERS, state), T0.plus(Duration.ofDays(6))))
-                .containsExactly("orders: is as declared");
+                .containsExactly("orders: no changes");
         assertThat(sentences(text, Map.of(ORDERS, state), T0.plus(Duration.ofDays(7))))
                 .containsExactly("orders: change pg_users.guest");
     }
@@ -219,8 +217,8 @@ class ApplyPlanTest {
 
         assertThat(sentences(after, Map.of(ORDERS, running(ordersWith()))))
                 .containsExactly(
-                        "orders: is as declared",
-                        "orders: orders-3 is not in the file: kept; 'matriarch remove orders orders-3' lets it go");
+                        "orders: no changes",
+                        "orders: orders-3 is not in the inventory and is kept; remove it with 'matriarch remove orders orders-3'");
     }
 
     @Test
@@ -231,8 +229,8 @@ class ApplyPlanTest {
 
         assertThat(sentences(after, Map.of(ORDERS, running(ordersWith()))))
                 .containsExactly(
-                        "orders: use orders-2 as offline, until now replica",
-                        "orders: use orders-3 as replica (nosync), until now offline");
+                        "orders: change orders-2 to offline (currently replica)",
+                        "orders: change orders-3 to replica (nosync) (currently offline)");
     }
 
     @Test
@@ -244,14 +242,14 @@ class ApplyPlanTest {
         assertThat(contradictions(after, running(ordersWith())))
                 .singleElement()
                 .asString()
-                .contains("orders-1", "switch over first");
+                .contains("orders-1", "run matriarch switchover first");
     }
 
     @Test
     void refusesToMoveAnInstance() {
         assertThat(contradictions(ordersWith().replace("10.1.0.2", "10.1.0.7"), running(ordersWith())))
-                .containsExactly("herd.yml: orders-2: '10.1.0.7': an instance keeps its node; this one is on 10.1.0.2: "
-                        + "remove it first");
+                .containsExactly(
+                        "herd.yml: orders-2: '10.1.0.7': an instance cannot move to another host; it is on 10.1.0.2, remove it first");
     }
 
     @Test
@@ -260,7 +258,7 @@ class ApplyPlanTest {
 
         assertThat(contradictions(ledger, running(ordersWith())))
                 .hasSize(3)
-                .contains("herd.yml: ledger-1: '10.1.0.1': the node runs orders-1 already");
+                .contains("herd.yml: ledger-1: '10.1.0.1': this host already runs orders-1");
     }
 
     @Test
@@ -273,10 +271,10 @@ class ApplyPlanTest {
                                 "pg_replication_username: repl"),
                         running(ordersWith("pg_version: 15"))))
                 .containsExactly(
-                        "herd.yml: orders.pg_namespace: '/other/': fixed when a cluster is built; this one has /pg/",
-                        "herd.yml: orders.pg_version: '16': fixed when a cluster is built; this one has 15",
-                        "herd.yml: orders.pg_checksum: 'false': fixed when a cluster is built; this one has true",
-                        "herd.yml: orders.pg_replication_username: 'repl': fixed when a cluster is built; this one has replicator");
+                        "herd.yml: orders.pg_namespace: '/other/': cannot be changed after the cluster is created; the current value is /pg/",
+                        "herd.yml: orders.pg_version: '16': cannot be changed after the cluster is created; the current value is 15",
+                        "herd.yml: orders.pg_checksum: 'false': cannot be changed after the cluster is created; the current value is true",
+                        "herd.yml: orders.pg_replication_username: 'repl': cannot be changed after the cluster is created; the current value is replicator");
     }
 
     @Test
@@ -285,8 +283,8 @@ class ApplyPlanTest {
 
         assertThat(contradictions(ordersWith() + etcdOn("10.1.0.9"), before))
                 .containsExactly(
-                        "herd.yml: orders.etcd: 'http://10.1.0.9:2379': a cluster that runs keeps its leases where they"
-                                + " are, in http://10.1.0.7:2379, http://10.1.0.8:2379: exchange the members of etcd one after the other");
+                        "herd.yml: orders.etcd: 'http://10.1.0.9:2379': a running cluster cannot move to another etcd"
+                                + " cluster; it uses http://10.1.0.7:2379, http://10.1.0.8:2379. Replace the etcd members one at a time");
         assertThat(ApplyPlan.of(
                         accepted(ordersWith() + etcdOn("10.1.0.8", "10.1.0.9")), Map.of(ORDERS, before), Map.of(), T0))
                 .isInstanceOf(ApplyPlan.Outcome.Planned.class);
@@ -324,7 +322,7 @@ class ApplyPlanTest {
         assertThat(((ApplyPlan.Outcome.Contradicted) other).errors())
                 .singleElement()
                 .extracting(InventoryError::rule)
-                .isEqualTo("fixed when a cluster is built; this one has 15");
+                .isEqualTo("cannot be changed after the cluster is created; the current value is 15");
     }
 
     @Test

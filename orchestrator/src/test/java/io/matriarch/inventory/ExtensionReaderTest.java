@@ -32,12 +32,13 @@ class ExtensionReaderTest {
         assertNotices(inventory, Kind.ADJUSTED)
                 .singleElement()
                 .asString()
-                .startsWith("pg18-gis, pgsql-main are groups");
+                .startsWith("pg18-gis, pgsql-main are package groups");
     }
 
     @Test
     void whatIsNoNameIsRefused() {
-        assertError(ordersWith("pg_extensions: [hypopg, '--purge']"), "pg_extensions[1]: '--purge'", "is a list of");
-        assertError(ordersWith("pg_extensions: { hypopg: true }"), "pg_extensions", "is a list of");
+        assertError(
+                ordersWith("pg_extensions: [hypopg, '--purge']"), "pg_extensions[1]: '--purge'", "must be a list of");
+        assertError(ordersWith("pg_extensions: { hypopg: true }"), "pg_extensions", "must be a list of");
     }
 }

@@ -37,7 +37,7 @@ class HostLineReaderTest {
                 .extracting(HostLine::toString)
                 .containsExactly("10.1.0.2 sss.pigsty", "fd00::2 sss_6", "10.1.0.9 i.pigsty m.pigsty");
         assertNotices(inventory, Kind.ADJUSTED)
-                .containsExactly("node_etc_hosts is served by DNS: nothing is written to /etc/hosts");
+                .containsExactly("node_etc_hosts is served through DNS; /etc/hosts is not modified");
     }
 
     @ParameterizedTest
@@ -60,6 +60,6 @@ class HostLineReaderTest {
                 ordersWith("dns_records: [10.1.0.1 good, \"%s\"]".formatted(line)),
                 "herd.yml:",
                 "all.children.orders.vars.dns_records[1]: '",
-                "each is an IP address and the names of that host");
+                "each item must be an IP address followed by host names");
     }
 }

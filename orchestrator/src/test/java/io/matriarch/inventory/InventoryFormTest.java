@@ -33,7 +33,7 @@ class InventoryFormTest {
     void refusesAKeyThatIsGivenTwice() {
         assertError(
                 "all:\n  vars:\n    pg_rto: 20\n    pg_rto: 30\n",
-                "herd.yml:4: all.vars.pg_rto: 'pg_rto': a key is given once");
+                "herd.yml:4: all.vars.pg_rto: 'pg_rto': duplicate key");
     }
 
     @Test
@@ -45,7 +45,7 @@ class InventoryFormTest {
     void refusesGroupsThatAreInsideThemselves() {
         assertErrors("all: { children: { a: { children: { b: { children: { a: } } } } } }")
                 .hasSize(2)
-                .allSatisfy(sentence -> assertThat(sentence).contains("a group is not inside itself"));
+                .allSatisfy(sentence -> assertThat(sentence).contains("a group must not contain itself"));
     }
 
     @Test
@@ -60,7 +60,8 @@ class InventoryFormTest {
             text.append("g").append(i).append(": { children: { g").append(i + 1).append(": } }\n");
         }
 
-        assertErrors(text.toString()).anyMatch(sentence -> sentence.contains("groups nest at most 50 deep"));
+        assertErrors(text.toString())
+                .anyMatch(sentence -> sentence.contains("groups must not be nested more than 50 deep"));
     }
 
     @Test
@@ -70,7 +71,7 @@ class InventoryFormTest {
             text.append("    h").append(i).append(":\n");
         }
 
-        assertError(text.toString(), "an inventory has at most 20000 hosts, this one 20001");
+        assertError(text.toString(), "an inventory may have at most 20000 hosts; this one has 20001");
     }
 
     @Test

@@ -116,8 +116,8 @@ class InventoryIdentityTest {
         assertError(
                 herd.replace("10.1.0.8", "10.1.0.9"),
                 "herd.yml:9: all.children.ledger.vars.pg_vip_address",
-                "orders and ledger both have 10.1.0.9");
-        assertError(herd.replace("10.1.0.8", "10.1.0.3"), "10.1.0.3 is a host here");
+                "orders and ledger both use 10.1.0.9");
+        assertError(herd.replace("10.1.0.8", "10.1.0.3"), "10.1.0.3 is a host in this inventory");
     }
 
     @Test
@@ -130,7 +130,7 @@ class InventoryIdentityTest {
                     ledger: { hosts: { 10.1.0.1: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: ledger } }
                 """,
                 "herd.yml:3: all.children.orders.hosts.10.1.0.1: '10.1.0.1'",
-                "a node belongs to one PostgreSQL cluster, this one to orders and ledger");
+                "a host must belong to only one PostgreSQL cluster, but this one is in orders and ledger");
     }
 
     @Test
@@ -143,7 +143,7 @@ class InventoryIdentityTest {
                     b: { hosts: { 10.1.0.1: { pg_cluster: orders, pg_seq: 2 } } }
                 """,
                 "all.children.b.hosts.10.1.0.1.pg_seq: '2'",
-                "a node runs one instance; pg_seq is given otherwise at all.children.a.hosts.10.1.0.1.pg_seq");
+                "a host runs only one instance; pg_seq has a different value at all.children.a.hosts.10.1.0.1.pg_seq");
     }
 
     @Test
@@ -156,7 +156,7 @@ class InventoryIdentityTest {
                                 "fd00::1": { pg_seq: 1, pg_role: primary }
                                 "fd00:0:0:0:0:0:0:1": { pg_seq: 2, pg_role: replica }
                               vars: { pg_cluster: orders }
-                        """).singleElement().asString().contains("one node has one name");
+                        """).singleElement().asString().contains("duplicate host");
     }
 
     @Test
@@ -164,7 +164,7 @@ class InventoryIdentityTest {
         assertError(
                 ordersWith().replace("pg_seq: 2", "pg_seq: 1"),
                 "herd.yml:6: all.children.orders.hosts.10.1.0.2.pg_seq: '1'",
-                "1 of orders is taken by 10.1.0.1");
+                "1 in orders is already used by 10.1.0.1");
     }
 
     @Test
@@ -177,17 +177,17 @@ class InventoryIdentityTest {
         assertError(
                 ordersWith().replace("replica", "primary"),
                 "all.children.orders.hosts.10.1.0.2.pg_role: 'primary'",
-                "orders has 10.1.0.1 already");
+                "orders already has 10.1.0.1");
     }
 
     @Test
     void namesEveryPartOfAnIdentityThatIsMissing() {
         assertErrors("all: { hosts: { 10.1.0.1: { pg_cluster: orders }, 10.1.0.2: { pg_seq: 1 } } }")
                 .hasSize(4)
-                .anyMatch(sentence -> sentence.contains("10.1.0.1.pg_seq: pg_seq is missing"))
-                .anyMatch(sentence -> sentence.contains("10.1.0.1.pg_role: pg_role is missing"))
-                .anyMatch(sentence -> sentence.contains("10.1.0.2.pg_cluster: pg_cluster is missing"))
-                .anyMatch(sentence -> sentence.contains("10.1.0.2.pg_role: pg_role is missing"));
+                .anyMatch(sentence -> sentence.contains("10.1.0.1.pg_seq: pg_seq is required"))
+                .anyMatch(sentence -> sentence.contains("10.1.0.1.pg_role: pg_role is required"))
+                .anyMatch(sentence -> sentence.contains("10.1.0.2.pg_cluster: pg_cluster is required"))
+                .anyMatch(sentence -> sentence.contains("10.1.0.2.pg_role: pg_role is required"));
     }
 
     @ParameterizedTest
@@ -204,8 +204,8 @@ class InventoryIdentityTest {
                         .replace("pg_seq: 3, pg_role: offline", "pg_seq: 2, pg_role: offline, pg_weight: heavy"))
                 .hasSize(4)
                 .anyMatch(sentence -> sentence.contains("orders.eu"))
-                .anyMatch(sentence -> sentence.contains("pg_seq is unique in its cluster"))
-                .anyMatch(sentence -> sentence.contains("pg_weight is an integer"))
+                .anyMatch(sentence -> sentence.contains("pg_seq must be unique in its cluster"))
+                .anyMatch(sentence -> sentence.contains("pg_weight must be an integer"))
                 .anyMatch(sentence -> sentence.contains("pg_replication_password"));
     }
 
@@ -215,14 +215,15 @@ class InventoryIdentityTest {
         assertErrors(ordersWith().replace("pg_seq: 2", "pg_seq: " + seq))
                 .singleElement()
                 .asString()
-                .contains("10.1.0.2.pg_seq", "pg_seq is a non-negative integer");
+                .contains("10.1.0.2.pg_seq", "pg_seq must be a non-negative integer");
     }
 
     @Test
     void takesTheTextOfANumberForOneAndSaysSo() {
         var inventory = accepted(ordersWith().replace("pg_seq: 2", "pg_seq: '2'"));
 
-        assertNotices(inventory, InventoryNotice.Kind.ADJUSTED).containsExactly("the text '2' is taken as a number");
+        assertNotices(inventory, InventoryNotice.Kind.ADJUSTED)
+                .containsExactly("the string '2' is treated as a number");
     }
 
     @ParameterizedTest
@@ -251,7 +252,7 @@ class InventoryIdentityTest {
         assertErrors(ordersWith().replace("10.1.0.2:", host + ":"))
                 .singleElement()
                 .asString()
-                .contains("a PostgreSQL host is named by its IP address");
+                .contains("a PostgreSQL host must be an IP address");
     }
 
     @Test

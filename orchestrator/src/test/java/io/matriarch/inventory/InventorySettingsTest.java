@@ -104,7 +104,7 @@ class InventorySettingsTest {
 
         var inventory = accepted(ordersWith("pg_conf: crit.yml", "pg_rpo: 1000"));
         assertNotices(inventory, Kind.ADJUSTED)
-                .contains("pg_conf crit.yml wants nothing lost, so pg_rpo is taken as 0");
+                .contains("pg_conf crit.yml implies no data loss, so pg_rpo is treated as 0");
     }
 
     @Test
@@ -117,7 +117,7 @@ class InventorySettingsTest {
                         .tuning())
                 .contains(new TuningSpec(TuningSpec.Kind.OLAP, 0.4));
         assertNotices(accepted(ordersWith("pg_conf: own.yml")), Kind.ADJUSTED)
-                .contains("template own.yml is not known here; it is taken as oltp.yml");
+                .contains("unknown template own.yml; using oltp.yml");
     }
 
     @Test
@@ -234,9 +234,13 @@ class InventorySettingsTest {
                         .readAtStart())
                 .containsExactly("listen_addresses");
 
-        assertError(ordersWith("pg_listen: 127.0.0.1"), "pg_listen", "10.1.0.1", "not listened to: add ${ip}");
-        assertError(ordersWith("pg_listen: localhost"), "pg_listen is a list of addresses");
-        assertError(ordersWith("pg_listen: '${ip},'"), "pg_listen is a list of addresses");
+        assertError(
+                ordersWith("pg_listen: 127.0.0.1"),
+                "pg_listen",
+                "10.1.0.1",
+                "which the other instances connect to; add ${ip}");
+        assertError(ordersWith("pg_listen: localhost"), "pg_listen must be a comma-separated list of addresses");
+        assertError(ordersWith("pg_listen: '${ip},'"), "pg_listen must be a comma-separated list of addresses");
     }
 
     private static String listening(NodeAddress own, String... lines) {
@@ -296,14 +300,14 @@ class InventorySettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "pg_port: 5433, pg_port and the service primary are both 5433",
-        "pg_port: 8008, pg_port and patroni_port are both 8008",
-        "pg_port: 6433, 'pg_port and the port after pgbouncer_port, which is the pooler''s too, are both 6433'",
-        "pgbouncer_port: 9101, pgbouncer_port and haproxy_exporter_port are both 9101",
-        "pg_exporter_port: 9631, pgbouncer_exporter_port and pg_exporter_port are both 9631",
-        "'pg_services: [{ name: own, port: 5432 }]', pg_port and the service own are both 5432",
-        "'pg_services: [{ name: own, port: 6432 }]', pgbouncer_port and the service own are both 6432",
-        "'pg_services: [{ name: own, port: 9101 }]', haproxy_exporter_port and the service own are both 9101",
+        "pg_port: 5433, pg_port and the service primary both use port 5433",
+        "pg_port: 8008, pg_port and patroni_port both use port 8008",
+        "pg_port: 6433, 'pg_port and PgBouncer''s second port (pgbouncer_port + 1) both use port 6433'",
+        "pgbouncer_port: 9101, pgbouncer_port and haproxy_exporter_port both use port 9101",
+        "pg_exporter_port: 9631, pgbouncer_exporter_port and pg_exporter_port both use port 9631",
+        "'pg_services: [{ name: own, port: 5432 }]', pg_port and the service own both use port 5432",
+        "'pg_services: [{ name: own, port: 6432 }]', pgbouncer_port and the service own both use port 6432",
+        "'pg_services: [{ name: own, port: 9101 }]', haproxy_exporter_port and the service own both use port 9101",
     })
     void refusesAPortWithTwoOwners(String line, String expected) {
         assertError(ordersWith(line), expected);
@@ -455,9 +459,10 @@ class InventorySettingsTest {
                         .settings()
                         .roles())
                 .isEmpty();
-        assertError(ordersWith(name, "pg_users: [{ name: repl }]"), "keeps the roles postgres and repl itself");
-        assertError(ordersWith("pg_replication_username: postgres"), "stream as a role of their own");
-        assertError(ordersWith("pg_replication_username: two words"), "stream as a role of their own");
+        assertError(
+                ordersWith(name, "pg_users: [{ name: repl }]"), "the roles postgres and repl are managed by Matriarch");
+        assertError(ordersWith("pg_replication_username: postgres"), "the replication role's name must contain only");
+        assertError(ordersWith("pg_replication_username: two words"), "the replication role's name must contain only");
     }
 
     @Test
@@ -466,7 +471,7 @@ class InventorySettingsTest {
         assertThat(accepted(ordersWith("pg_dbsu: dba")).notices())
                 .singleElement()
                 .asString()
-                .contains("pg_dbsu is always postgres in a database");
+                .contains("the superuser is always postgres");
     }
 
     /** Most inventories of the distribution say no more of them than that. */
@@ -587,12 +592,14 @@ class InventorySettingsTest {
 
         assertNotices(inventory, Kind.NOT_ACTED_ON_YET)
                 .containsExactly(
-                        "patroni_mode is known, not acted on yet", "pg_users[].search_path is known, not acted on yet");
-        assertNotices(inventory, Kind.OF_ANOTHER_MODULE).containsExactly("node_tune is another module's, kept");
+                        "patroni_mode is not supported in this version and is ignored",
+                        "pg_users[].search_path is not supported in this version and is ignored");
+        assertNotices(inventory, Kind.OF_ANOTHER_MODULE)
+                .containsExactly("node_tune belongs to another module and is ignored");
         assertNotices(inventory, Kind.UNKNOWN)
                 .containsExactly(
-                        "pg_rtoo is unknown, kept; did you mean pg_rto?",
-                        "pg_users[].pasword is unknown, kept; did you mean password?");
+                        "pg_rtoo is unknown and ignored; did you mean pg_rto?",
+                        "pg_users[].pasword is unknown and ignored; did you mean password?");
         assertThat(inventory
                         .clusters()
                         .firstEntry()
@@ -608,7 +615,7 @@ class InventorySettingsTest {
         assertError(
                 ordersWith().replace("pg_seq: 2,", "pg_seq: 2, pg_port: 6000,"),
                 "10.1.0.2.pg_port: '6000'",
-                "all instances of a cluster have the same pg_port; the primary of orders, 10.1.0.1, has another");
+                "pg_port must be the same on all instances of a cluster; the primary of orders, 10.1.0.1, has a different value");
     }
 
     @Test
@@ -628,7 +635,7 @@ class InventorySettingsTest {
         assertError(
                 ordersWith(lines[0], lines[1].replace("app", "batch")),
                 "pool_auth_user: 'batch'",
-                "pool_auth_user is declared in pg_users with a password that is no hash, and may use the pooler");
+                "pool_auth_user must be a role in pg_users with a plain-text password and access to PgBouncer");
     }
 
     @Test
@@ -649,7 +656,7 @@ class InventorySettingsTest {
                         .rto())
                 .hasSeconds(40);
         assertNotices(inventory, Kind.ADJUSTED)
-                .containsExactly("pg_rto also stands at all.children.orders.vars.pg_rto; this one is taken");
+                .containsExactly("pg_rto is also set at all.children.orders.vars.pg_rto; this value takes precedence");
     }
 
     @Test
@@ -676,7 +683,7 @@ class InventorySettingsTest {
 
         assertThat(cluster(inventory, "orders").spec().settings().parameters()).containsOnlyKeys("work_mem");
         assertThat(inventory.notices())
-                .filteredOn(notice -> notice.sentence().contains("Matriarch decides this parameter itself"))
+                .filteredOn(notice -> notice.sentence().contains("managed by Matriarch; the declared value is ignored"))
                 .hasSize(2);
     }
 }

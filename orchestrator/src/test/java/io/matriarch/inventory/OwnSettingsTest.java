@@ -88,8 +88,9 @@ class OwnSettingsTest {
 
         assertThat(on(3, spec).parameters()).isEqualTo(Map.of("max_connections", "200", "work_mem", "1GB"));
         assertNotices(inventory, Kind.ADJUSTED)
-                .containsExactly("max_connections is 200 on 10.1.0.3 as in its whole cluster, not 50:"
-                        + " a standby does not start with less than its primary has");
+                .containsExactly(
+                        "max_connections is kept at the cluster's value 200 on 10.1.0.3 instead of 50: a standby cannot"
+                                + " start with a lower value than its primary");
         assertThat(on(2, spec(1, "pg_max_conn: 300", "pg_max_conn: 200")).parameters())
                 .isEqualTo(Map.of("max_connections", "300"));
     }
@@ -99,14 +100,14 @@ class OwnSettingsTest {
         assertError(
                 besides(3, "pg_parameters: { port: 6000 }"),
                 "10.1.0.3.pg_parameters.port: '6000'",
-                "Matriarch sets this parameter itself");
+                "this parameter is managed by Matriarch and cannot be set");
         var decided = accepted(besides(3, "pg_parameters: { fsync: 'off' }"));
         assertThat(cluster(decided, "orders").spec().instances())
                 .allSatisfy(instance -> assertThat(instance.own()).isEmpty());
         assertNotices(decided, Kind.ADJUSTED)
                 .singleElement()
                 .asString()
-                .contains("Matriarch decides this parameter itself");
+                .contains("managed by Matriarch; the declared value is ignored");
     }
 
     private static ClusterSpec spec(int seq, String own, String... ofGroup) {

@@ -37,7 +37,7 @@ class RolesAndDatabasesTest {
                 .isInstanceOfSatisfying(
                         InventoryReading.Accepted.class,
                         accepted -> assertThat(accepted.inventory().notices().toString())
-                                .contains("pg_databases[0].baseline", "the database begins without it"));
+                                .contains("pg_databases[0].baseline", "the database is created without a baseline"));
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class RolesAndDatabasesTest {
                         refused -> assertThat(refused.errors())
                                 .singleElement()
                                 .asString()
-                                .contains("pg_databases[1].baseline", "at most 256 KiB together"));
+                                .contains("pg_databases[1].baseline", "must not exceed 256 KiB in total"));
     }
 
     @Test
@@ -93,9 +93,9 @@ class RolesAndDatabasesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "strategy, copy, a strategy is wal_log or file_copy",
-        "tablespace, pg_global, a tablespace has a name",
-        "icu_rules, &a < b, want locale_provider: icu"
+        "strategy, copy, strategy must be wal_log or file_copy",
+        "tablespace, pg_global, tablespace must be a name",
+        "icu_rules, &a < b, requires locale_provider: icu"
     })
     void refusesADatabaseThatPostgresqlWouldNotMake(String field, String value, String rule) {
         assertError(

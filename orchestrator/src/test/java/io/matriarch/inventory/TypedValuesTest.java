@@ -54,7 +54,7 @@ class TypedValuesTest {
                 "pg_etcd_quota: much"
             })
     void refusesAValueWithItsRule(String line) {
-        assertError(ordersWith(line), line.substring(0, line.indexOf(':')) + " is ", "such as");
+        assertError(ordersWith(line), line.substring(0, line.indexOf(':')) + " ", "such as");
     }
 
     @Test

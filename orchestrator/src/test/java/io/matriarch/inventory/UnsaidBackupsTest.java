@@ -55,7 +55,7 @@ class UnsaidBackupsTest {
         assertNotices(decided, Kind.ADJUSTED)
                 .last()
                 .asString()
-                .contains("orders: not backed up", "pgbackrest_enabled: true");
+                .contains("orders: backups are not enabled", "pgbackrest_enabled: true");
     }
 
     @ParameterizedTest

@@ -106,7 +106,7 @@ class UpstreamReaderTest {
 
     @Test
     void refusesWhatIsNobodyOutside() {
-        assertError(withACopyOf("10.2.0.2"), "pg_upstream is, on a primary, the address of a server outside");
+        assertError(withACopyOf("10.2.0.2"), "pg_upstream must be an address outside the cluster on a primary");
         assertError(withACopyOf("'10.1.0.1:0'"), "pg_upstream");
     }
 
@@ -147,7 +147,7 @@ class UpstreamReaderTest {
         assertThat(contradictions(withACopyOf("10.1.0.1"), Map.of(orders.name(), state)))
                 .singleElement()
                 .asString()
-                .contains("copy.pg_replication_username", "there it is repl");
+                .contains("copy.pg_replication_username", "source cluster, which is repl");
     }
 
     @Test
@@ -169,7 +169,7 @@ class UpstreamReaderTest {
                 "pg_dbsu_password: ''", "pg_replication_username: replicator", "pg_replication_password: two");
         assertThat(cluster(accepted(declared), "orders").ownPasswords()).containsOnlyKeys("replicator");
         assertThat(accepted(declared).notices()).isEmpty();
-        assertError(ordersWith("pg_dbsu_password: md5" + "0".repeat(32)), "a password in clear");
+        assertError(ordersWith("pg_dbsu_password: md5" + "0".repeat(32)), "a plain-text password");
         assertError(ordersWith("pg_replication_password: \"a\\nb\""), "on one line");
     }
 

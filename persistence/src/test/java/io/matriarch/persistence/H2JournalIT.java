@@ -34,7 +34,7 @@ class H2JournalIT extends JournalContract {
                     .isThrownBy(() -> JournalDatabase.open(config()))
                     .withMessageContaining(
                             directory.resolve("data/journal.mv.db").toString())
-                    .withMessageContaining("open in another process");
+                    .withMessageContaining("locked by another process");
         }
     }
 

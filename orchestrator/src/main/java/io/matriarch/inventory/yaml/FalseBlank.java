@@ -33,7 +33,7 @@ final class FalseBlank {
     }
 
     private static String problem(char blank) {
-        return "%s (U+%04X) is no blank to YAML: write an ordinary space"
+        return "%s (U+%04X) is not whitespace in YAML; replace it with an ordinary space"
                 .formatted(blank == '\u00a0' ? "a non-breaking space" : "this character", (int) blank);
     }
 }

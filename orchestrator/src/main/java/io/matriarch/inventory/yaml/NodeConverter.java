@@ -45,7 +45,7 @@ final class NodeConverter {
     YamlNode convert(Node node) {
         var converted = visit(node);
         if (converted.size() > MOST_NODES) {
-            flaw(node, "", "with its aliases unfolded a file has at most %d values".formatted(MOST_NODES));
+            flaw(node, "", "the file must not exceed %d values after expanding aliases".formatted(MOST_NODES));
         }
         return converted.node();
     }
@@ -56,14 +56,14 @@ final class NodeConverter {
             return before;
         }
         if (open.put(node, true) != null) {
-            flaw(node, "", "an alias that contains itself");
+            flaw(node, "", "recursive YAML alias");
             return new Converted(new Scalar(Kind.NULL, "", line(node)), 1);
         }
         var converted = switch (node) {
             case ScalarNode scalar -> new Converted(scalar(scalar), 1);
             case SequenceNode sequence -> sequence(sequence);
             case MappingNode mapping -> mapping(mapping);
-            default -> throw new IllegalStateException("a node of no kind: " + node.getClass());
+            default -> throw new IllegalStateException("unknown kind of YAML node: " + node.getClass());
         };
         open.remove(node);
         done.put(node, converted);
@@ -127,7 +127,7 @@ final class NodeConverter {
             var value = visit(tuple.getValueNode());
             size = plus(size, value.size());
             if (own.put(key.get(), value.node()) != null) {
-                flaw(tuple.getKeyNode(), key.get(), "a key is given once; this one is given twice here");
+                flaw(tuple.getKeyNode(), key.get(), "duplicate key");
             }
             path.removeLast();
         }
@@ -142,7 +142,7 @@ final class NodeConverter {
             }
             return Optional.of(scalar.getValue());
         }
-        flaw(tuple.getKeyNode(), "", "a key is a single value; lists and mappings are none");
+        flaw(tuple.getKeyNode(), "", "a key must be a scalar, not a list or a mapping");
         return Optional.empty();
     }
 
@@ -157,7 +157,7 @@ final class NodeConverter {
             if (converted.node() instanceof Mapping mapping) {
                 mapping.entries().forEach(into::putIfAbsent);
             } else {
-                flaw(source, "", "<< merges mappings, or a list of them");
+                flaw(source, "", "the merge key << requires a mapping or a list of mappings");
             }
         }
         path.removeLast();
@@ -165,7 +165,7 @@ final class NodeConverter {
     }
 
     private void refuseTag(Node node) {
-        flaw(node, node.getTag().getValue(), "this tag has no meaning in an inventory");
+        flaw(node, node.getTag().getValue(), "this YAML tag is not supported in an inventory");
     }
 
     private void flaw(Node node, String value, String problem) {

@@ -28,7 +28,7 @@ public final class YamlReader {
     /** Reads exactly one document. Nothing in the text can make this throw, recur without end or build objects. */
     public static YamlReading read(String text) {
         if (text.length() > LARGEST_BYTES || text.getBytes(StandardCharsets.UTF_8).length > LARGEST_BYTES) {
-            return malformed(0, 0, "a file has at most %d MiB".formatted(LARGEST_BYTES >> 20));
+            return malformed(0, 0, "the file must not exceed %d MiB".formatted(LARGEST_BYTES >> 20));
         }
         try {
             var root = compose(text);

@@ -85,10 +85,7 @@ class YamlReaderTest {
             text.append("a%d: &a%d [*a%d, *a%d, *a%d]\n".formatted(i, i, i - 1, i - 1, i - 1));
         }
 
-        assertThat(flaws(text.toString()))
-                .singleElement()
-                .asString()
-                .contains("with its aliases unfolded a file has at most");
+        assertThat(flaws(text.toString())).singleElement().asString().contains("values after expanding aliases");
     }
 
     @ParameterizedTest
@@ -120,7 +117,7 @@ class YamlReaderTest {
         assertThat(flaws("#".repeat(YamlReader.LARGEST_BYTES + 1)))
                 .singleElement()
                 .asString()
-                .contains("at most 8 MiB");
+                .contains("must not exceed 8 MiB");
     }
 
     @Test
@@ -150,7 +147,7 @@ class YamlReaderTest {
                         line,
                         column,
                         "",
-                        "a non-breaking space (U+00A0) is no blank to YAML: write an ordinary space"));
+                        "a non-breaking space (U+00A0) is not whitespace in YAML; replace it with an ordinary space"));
     }
 
     @Test

@@ -99,7 +99,7 @@ public final class JdbcEventLog implements EventLog {
         var manifest = row.getString(3);
         try {
             if (row.getInt(2) != JournalSerializer.IDENTIFIER) {
-                throw new UnreadablePayloadException(manifest, "serializer %d is not ours".formatted(row.getInt(2)));
+                throw new UnreadablePayloadException(manifest, "unknown serializer ID %d".formatted(row.getInt(2)));
             }
             return new Entry(sequence, codec.decodeEvent(manifest, row.getBytes(4)));
         } catch (UnreadablePayloadException unreadable) {

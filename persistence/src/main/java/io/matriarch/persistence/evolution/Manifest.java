@@ -16,7 +16,7 @@ public record Manifest(String name, int version) {
     private static final Pattern TEXT = Pattern.compile("([a-z-]+)\\.v([1-9][0-9]{0,3})");
 
     public Manifest {
-        Require.that(NAME.matcher(name).matches(), "'%s': a manifest's name is lower-case words with hyphens", name);
+        Require.that(NAME.matcher(name).matches(), "'%s': a manifest name must be lower-case words with hyphens", name);
         Require.that(version >= 1, "version %s of %s is less than 1", version, name);
     }
 
@@ -27,7 +27,7 @@ public record Manifest(String name, int version) {
      */
     public static Manifest parse(String text) {
         var matcher = TEXT.matcher(text);
-        Require.that(matcher.matches(), "'%s': a manifest looks like failover-started.v1", text);
+        Require.that(matcher.matches(), "'%s': a manifest must look like failover-started.v1", text);
         return new Manifest(matcher.group(1), Integer.parseInt(matcher.group(2)));
     }
 

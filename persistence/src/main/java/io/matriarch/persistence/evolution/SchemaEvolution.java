@@ -33,7 +33,10 @@ public final class SchemaEvolution {
         this.current = new LinkedHashSet<>(current);
         for (var upcaster : upcasters) {
             Require.that(steps.put(upcaster.from(), upcaster) == null, "two upcasters start from %s", upcaster.from());
-            Require.that(!this.current.contains(upcaster.from()), "%s is current and left", upcaster.from());
+            Require.that(
+                    !this.current.contains(upcaster.from()),
+                    "%s is current and must not have an upcaster",
+                    upcaster.from());
         }
         steps.keySet().forEach(this::requireWay);
     }
@@ -56,12 +59,15 @@ public final class SchemaEvolution {
             var step = steps.get(manifest);
             if (step == null) {
                 Require.that(
-                        current.contains(manifest), "the way from %s ends at %s, which is unknown", start, manifest);
+                        current.contains(manifest),
+                        "the upcaster chain from %s ends at the unknown manifest %s",
+                        start,
+                        manifest);
                 return;
             }
             manifest = step.to();
         }
-        throw new IllegalArgumentException("the way from %s runs in a circle".formatted(start));
+        throw new IllegalArgumentException("the upcaster chain from %s is circular".formatted(start));
     }
 
     /** JSON and what it means. */

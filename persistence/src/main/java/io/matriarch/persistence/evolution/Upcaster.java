@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 public record Upcaster(Manifest from, Manifest to, UnaryOperator<ObjectNode> change) {
 
     public Upcaster {
-        Require.that(!from.equals(to), "the upcaster from %s leads nowhere", from);
+        Require.that(!from.equals(to), "the upcaster from %s has the same source and target", from);
     }
 
     /** The step to the next version under the same name. */

@@ -79,7 +79,7 @@ final class ConnectionPool {
         var locked = cause.filter(e -> e.getErrorCode() == ErrorCode.DATABASE_ALREADY_OPEN_1)
                 .isPresent();
         return locked
-                ? "the journal %s.mv.db is open in another process; one file serves one orchestrator, several need PostgreSQL"
+                ? "the journal %s.mv.db is locked by another process; several orchestrators require a PostgreSQL journal"
                         .formatted(config.file().orElseThrow())
                 : "cannot open the journal at %s: %s"
                         .formatted(

@@ -35,7 +35,7 @@ public final class JdbcJournalHead implements JournalHead {
 
     private OptionalLong read(String persistenceId) {
         try {
-            return OptionalLong.of(transactions.run("read the last number of " + persistenceId, connection -> {
+            return OptionalLong.of(transactions.run("read the last sequence number of " + persistenceId, connection -> {
                 try (var statement = connection.prepareStatement(HIGHEST)) {
                     statement.setString(1, persistenceId);
                     try (var rows = statement.executeQuery()) {
@@ -45,7 +45,8 @@ public final class JdbcJournalHead implements JournalHead {
                 }
             }));
         } catch (JournalException unknown) {
-            log.debug("{}: how far its journal has come is not known: {}", persistenceId, unknown.toString());
+            log.debug(
+                    "{}: cannot read the last sequence number from the journal: {}", persistenceId, unknown.toString());
             return OptionalLong.empty();
         }
     }

@@ -22,19 +22,21 @@ public record JournalConfig(String url, String user, Secret password) {
     public JournalConfig {
         Require.that(
                 url.startsWith(H2_FILE) || url.startsWith(POSTGRESQL),
-                "a journal's URL starts with %s or %s",
+                "the journal URL must start with %s or %s",
                 H2_FILE,
                 POSTGRESQL);
         Require.that(
                 !url.startsWith(H2_FILE) || !url.contains(";"),
-                "the journal's URL carries settings after a semicolon; those of a file are ours: it has to survive a crash");
+                "an H2 journal URL must not have settings after a semicolon; Matriarch sets them for crash safety");
         Require.that(
-                !url.startsWith(H2_FILE) || url.length() > H2_FILE.length(), "the journal's URL %s names no file", url);
+                !url.startsWith(H2_FILE) || url.length() > H2_FILE.length(),
+                "the journal URL %s has no file name",
+                url);
         var lower = url.toLowerCase(Locale.ROOT);
         for (var parameter : List.of("password=", "user=")) {
             Require.that(
                     !lower.contains("?" + parameter) && !lower.contains("&" + parameter),
-                    "the journal's URL carries %s; user and password are settings beside it",
+                    "the journal URL must not contain %s; use journal.user and journal.password",
                     parameter.replace("=", ""));
         }
     }

@@ -25,7 +25,8 @@ public final class PersistenceIds {
      * @throws IllegalArgumentException when it is no cluster's
      */
     public static ClusterName cluster(String persistenceId) {
-        Require.that(persistenceId.startsWith(CLUSTER_PREFIX), "'%s' is no cluster's persistence id", persistenceId);
+        Require.that(
+                persistenceId.startsWith(CLUSTER_PREFIX), "'%s' is not the persistence ID of a cluster", persistenceId);
         return new ClusterName(persistenceId.substring(CLUSTER_PREFIX.length()));
     }
 }

@@ -71,7 +71,7 @@ final class Schema {
                 .findFirst()
                 .ifPresent(step -> {
                     throw new JournalException(
-                            "the journal was written by a newer version: its schema has step %s (%s), which this version does not know; use that version"
+                            "the journal was written by a newer version of Matriarch (unknown schema migration %s, %s); run that version"
                                     .formatted(step.getVersion(), step.getDescription()));
                 });
     }

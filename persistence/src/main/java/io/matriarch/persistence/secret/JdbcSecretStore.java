@@ -68,7 +68,7 @@ public final class JdbcSecretStore implements SecretStore {
     @Override
     public void forget(ClusterName cluster, long sequence) {
         insertUnlessThere(cluster, FORGOTTEN, new Secret("0"));
-        transactions.run("forget the secrets of " + cluster, connection -> {
+        transactions.run("delete the secrets of " + cluster, connection -> {
             var until = find(connection, SELECT + " FOR UPDATE", cluster, FORGOTTEN)
                     .orElseThrow(() -> forgottenMeanwhile(cluster, FORGOTTEN));
             if (Long.parseLong(until.secret().value()) >= sequence) {
@@ -143,7 +143,7 @@ public final class JdbcSecretStore implements SecretStore {
     }
 
     private static IllegalStateException forgottenMeanwhile(ClusterName cluster, String name) {
-        return new IllegalStateException("secret %s of %s was forgotten while it was used".formatted(name, cluster));
+        return new IllegalStateException("secret %s of %s was deleted while in use".formatted(name, cluster));
     }
 
     private Secret generate() {

@@ -39,7 +39,7 @@ public final class EventJson {
     public static ClusterEvent read(JsonNode json) {
         var name = json.path(TYPE).asText();
         var type = EventManifests.type(name)
-                .orElseThrow(() -> new UnreadablePayloadException(name, "this version knows no event of that name"));
+                .orElseThrow(() -> new UnreadablePayloadException(name, "unknown event type in this version"));
         try {
             return JournalJson.MAPPER.treeToValue(json, type);
         } catch (JsonProcessingException mismatch) {

@@ -53,7 +53,7 @@ public final class JournalCodec {
     public ClusterEvent decodeEvent(String manifest, byte[] payload) {
         var versioned = toCurrent(manifest, payload);
         var type = EventManifests.type(versioned.manifest())
-                .orElseThrow(() -> new UnreadablePayloadException(manifest, "it is no event"));
+                .orElseThrow(() -> new UnreadablePayloadException(manifest, "the payload is not an event"));
         return read(manifest, versioned.json(), type);
     }
 
@@ -65,7 +65,7 @@ public final class JournalCodec {
     public ClusterState decodeState(String manifest, byte[] payload) {
         var versioned = toCurrent(manifest, payload);
         if (!versioned.manifest().equals(SNAPSHOT)) {
-            throw new UnreadablePayloadException(manifest, "it is no snapshot");
+            throw new UnreadablePayloadException(manifest, "the payload is not a snapshot");
         }
         return read(manifest, versioned.json(), ClusterState.class);
     }
@@ -79,7 +79,7 @@ public final class JournalCodec {
         return evolution
                 .toCurrent(parse(manifest), tree(manifest, payload))
                 .orElseThrow(() -> new UnreadablePayloadException(
-                        manifest, "this version does not know it; a newer version may have written it"));
+                        manifest, "unknown manifest; a newer version may have written it"));
     }
 
     private static Manifest parse(String manifest) {
@@ -99,7 +99,7 @@ public final class JournalCodec {
         } catch (IOException notJson) {
             throw new UnreadablePayloadException(manifest, notJson);
         }
-        throw new UnreadablePayloadException(manifest, "it is not a JSON object");
+        throw new UnreadablePayloadException(manifest, "the payload is not a JSON object");
     }
 
     private static <T> T read(String manifest, ObjectNode json, Class<? extends T> type) {

@@ -7,12 +7,12 @@ public final class UnreadablePayloadException extends RuntimeException {
 
     /** With a reason that no other exception gives. */
     public UnreadablePayloadException(String manifest, String reason) {
-        super("cannot read what lies under manifest '%s': %s".formatted(manifest, reason));
+        super("cannot read the payload with manifest '%s': %s".formatted(manifest, reason));
         this.manifest = manifest;
     }
 
     UnreadablePayloadException(String manifest, Exception cause) {
-        super("cannot read what lies under manifest '%s': %s".formatted(manifest, cause.getMessage()), cause);
+        super("cannot read the payload with manifest '%s': %s".formatted(manifest, cause.getMessage()), cause);
         this.manifest = manifest;
     }
 

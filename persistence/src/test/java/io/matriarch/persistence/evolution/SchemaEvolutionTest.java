@@ -72,7 +72,7 @@ class SchemaEvolutionTest {
                         List.of(
                                 Upcaster.from(ONE, UnaryOperator.identity()),
                                 new Upcaster(TWO, ONE, UnaryOperator.identity()))))
-                .withMessageContaining("circle");
+                .withMessageContaining("circular");
     }
 
     @Test

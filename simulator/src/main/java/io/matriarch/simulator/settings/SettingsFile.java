@@ -24,30 +24,30 @@ public final class SettingsFile {
 
     /** Every key with its default. */
     public static final String EXAMPLE = """
-            # Settings for matriarch simulate --config FILE. Every key may be left out.
+            # Settings for matriarch simulate --config FILE. Every key is optional.
 
-            # The promise: a write outage of at most so many seconds, 9 to 3600, ...
+            # Maximum write outage of a failover in seconds, 9 to 3600.
             pg_rto = 30
-            # ... and at most so many acknowledged bytes lost; 0 loses nothing (quorum mode).
+            # Maximum bytes of acknowledged WAL that a failover may lose; 0 means no data loss (quorum mode).
             pg_rpo = 1048576
 
-            # Instances of a cluster, 2 to 9; each trial draws a number.
+            # Instances per cluster, 2 to 9; each trial picks a random number in this range.
             nodes { least = 3, most = 5 }
 
-            # One way between two hosts: median and 99th percentile.
+            # One-way network latency between two hosts: median and 99th percentile.
             network { p50 = 0.2ms, p99 = 2ms }
 
-            # Bytes of WAL a second that each client generates, up to 33554432; 0: five small transactions a second.
+            # WAL bytes per second from each client, up to 33554432; 0 means five small transactions per second.
             write_rate = 0
-            # Beside two clients on the network, one on the primary's host: it goes on writing when that host is cut off.
+            # Add a client on the primary's host to the two remote clients. It keeps writing when that host is partitioned.
             local_client = true
             # Heavy-tailed delays of up to 5 s in fsync, PostgreSQL, agents and the orchestrator.
             heavy_tails = false
 
-            # How long PostgreSQL and etcd take, as scripts/calibrate has measured it; beside this file, or absolute.
+            # PostgreSQL and etcd timings measured by scripts/calibrate; an absolute path, or relative to this file.
             # calibration = "calibration.json"
 
-            # Which faults, and how many: what --profile says when it is given. Some, such as quorum, have a pg_rpo of their own.
+            # Fault profile; --profile overrides it. Some profiles, such as quorum, set their own pg_rpo.
             # profile = "single-fault"
             """;
 

@@ -1,0 +1,195 @@
+package io.matriarch.http;
+
+import static io.matriarch.testing.GeneratedPage.head;
+import static io.matriarch.testing.GeneratedPage.prose;
+import static io.matriarch.testing.GeneratedPage.row;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.matriarch.testing.GeneratedPage;
+import java.io.File;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Test;
+
+final class HttpApiReferenceTest {
+
+    private static final String INTRODUCTION = """
+            The default address is `http://127.0.0.1:7400`. If `matriarch.http.token` is set, send it as `Authorization: Bearer TOKEN`.
+            The server publishes the OpenAPI document at `/v1/openapi.json`.
+
+            ```sh
+            curl http://127.0.0.1:7400/v1/clusters/pg-test
+            curl -H 'Content-Type: application/json' -d '{"candidate":"pg-test-2"}' http://127.0.0.1:7400/v1/clusters/pg-test/switchover
+            ```
+
+            [Endpoints](#endpoints), [parameters](#parameters), [errors](#errors), [schemas](#schemas).
+            """;
+
+    private final JsonNode api;
+    private final StringBuilder page = new StringBuilder();
+
+    HttpApiReferenceTest() throws IOException {
+        api = new JsonMapper().readTree(new File("src/main/resources/io/matriarch/http/openapi.json"));
+    }
+
+    @Test
+    void theReferenceIsCurrent() throws IOException {
+        page.append("# HTTP API\n\n")
+                .append(description(api.path("info")))
+                .append("\n\n")
+                .append(INTRODUCTION);
+        page.append("\n## Endpoints\n");
+        for (var path : api.path("paths").properties()) {
+            for (var method : path.getValue().properties()) {
+                endpoint(method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), method.getValue());
+            }
+        }
+        page.append("\n## Parameters\n\n");
+        parameters(items(api.at("/components/parameters")).toList());
+        page.append("\n## Errors\n\nThe body of an error is a [Problem](#problem).\n\n");
+        page.append(head("status", "code and meaning"));
+        for (var error : api.at("/components/responses").properties()) {
+            page.append(row(error.getKey().replace("Problem", ""), description(error.getValue())));
+        }
+        page.append("\n## Schemas\n");
+        api.at("/components/schemas").properties().forEach(schema -> schema(schema.getKey(), schema.getValue()));
+
+        GeneratedPage.assertCurrent("http-api.md", "openapi.json", page.toString());
+    }
+
+    private void endpoint(String name, JsonNode operation) {
+        page.append("\n### `%s`\n\n%s\n\n"
+                .formatted(name, prose(joined(operation.path("summary").asText(), description(operation)))));
+        if (operation.has("security") && operation.path("security").isEmpty()) {
+            item("Token", "not required.");
+        }
+        item(
+                "Parameters",
+                items(operation.path("parameters"))
+                        .filter(parameter -> parameter.has("$ref"))
+                        .map(parameter -> code(resolved(parameter).path("name").asText()))
+                        .collect(Collectors.joining(", ")));
+        var body = operation.path("requestBody");
+        var example = body.at("/content/application~1json/example");
+        item(
+                body.path("required").asBoolean() ? "Body" : "Optional body",
+                joined(
+                        content(body),
+                        description(body),
+                        example.isMissingNode() ? "" : "Example: " + code(example.toString())));
+        var errors = new ArrayList<String>();
+        for (var response : operation.path("responses").properties()) {
+            if (response.getValue().has("$ref")) {
+                errors.add(response.getKey());
+            } else {
+                item(response.getKey(), joined(content(response.getValue()), description(response.getValue())));
+            }
+        }
+        item("Errors", String.join(", ", errors));
+        var own = items(operation.path("parameters"))
+                .filter(parameter -> !parameter.has("$ref"))
+                .toList();
+        if (!own.isEmpty()) {
+            page.append('\n');
+            parameters(own);
+        }
+    }
+
+    private void item(String label, String text) {
+        if (!text.isEmpty()) {
+            page.append("- %s: %s\n".formatted(label, prose(text)));
+        }
+    }
+
+    private void parameters(List<JsonNode> parameters) {
+        page.append(head("parameter", "in", "type", "meaning"));
+        for (var parameter : parameters) {
+            page.append(row(
+                    code(parameter.path("name").asText()),
+                    parameter.path("in").asText(),
+                    type(parameter.path("schema")),
+                    description(parameter)));
+        }
+    }
+
+    private void schema(String name, JsonNode schema) {
+        page.append("\n### ").append(name).append('\n');
+        if (schema.has("description")) {
+            page.append('\n').append(prose(description(schema))).append('\n');
+        }
+        if (!schema.path("properties").isEmpty()) {
+            page.append('\n').append(head("field", "type", "required", "meaning"));
+            fields("", schema);
+        }
+    }
+
+    /** Fields of nested objects that have no schema of their own follow their parent, with its name as a prefix. */
+    private void fields(String prefix, JsonNode object) {
+        var required = items(object.path("required")).map(JsonNode::asText).toList();
+        for (var property : object.path("properties").properties()) {
+            var name = prefix + property.getKey();
+            var field = property.getValue();
+            page.append(row(
+                    code(name), type(field), required.contains(property.getKey()) ? "yes" : "", description(field)));
+            fields(name + ".", field);
+            fields(name + "[].", field.path("items"));
+        }
+    }
+
+    private static String content(JsonNode message) {
+        return message.path("content").properties().stream()
+                .map(media -> (media.getKey().equals("application/json")
+                                ? type(media.getValue().path("schema"))
+                                : code(media.getKey()))
+                        + ".")
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String type(JsonNode schema) {
+        if (schema.has("$ref")) {
+            var name = schema.path("$ref").asText().replaceAll(".*/", "");
+            return "[%s](#%s)".formatted(name, name.toLowerCase(Locale.ROOT));
+        }
+        if (schema.has("allOf")) {
+            return items(schema.path("allOf")).map(HttpApiReferenceTest::type).collect(Collectors.joining(" and "));
+        }
+        if (schema.has("items")) {
+            return "array of " + type(schema.path("items"));
+        }
+        var type = schema.path("type");
+        var base = schema.has("enum")
+                ? items(schema.path("enum")).map(value -> code(value.asText()))
+                : (type.isArray() ? items(type) : Stream.of(type)).map(name -> name.asText("any"));
+        return base.collect(Collectors.joining(" or "))
+                + Stream.of("format", "minimum", "maximum", "default")
+                        .filter(schema::has)
+                        .map(limit -> ", " + limit + " " + schema.path(limit).asText())
+                        .collect(Collectors.joining());
+    }
+
+    private JsonNode resolved(JsonNode reference) {
+        return api.at(reference.path("$ref").asText().substring(1));
+    }
+
+    private static String description(JsonNode node) {
+        return node.path("description").asText();
+    }
+
+    private static String joined(String... sentences) {
+        return Stream.of(sentences).filter(text -> !text.isEmpty()).collect(Collectors.joining(" "));
+    }
+
+    private static String code(String text) {
+        return "`" + text + "`";
+    }
+
+    private static Stream<JsonNode> items(JsonNode container) {
+        return StreamSupport.stream(container.spliterator(), false);
+    }
+}
