@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# What Matriarch needs on this machine: found, installed, or asked for in one command.
+# Finds what Matriarch needs on this machine, and installs what is missing or prints the command that does.
 #
 #   scripts/prerequisites.sh            everything a developer needs: JDK, Maven, servers, test tools
 #   scripts/prerequisites.sh servers    what `matriarch demo` starts: PostgreSQL, etcd, sshd, HAProxy, PgBouncer, exporter, pgBackRest
-#   scripts/prerequisites.sh live       that, and what `matriarch simulate --live` makes hosts of
+#   scripts/prerequisites.sh live       those, and the network and disk tools of `matriarch simulate --live`
 #   scripts/prerequisites.sh lab        what `bench/failover` runs on its test hosts: servers, other HA systems, a client
 #   scripts/prerequisites.sh soak       what `./dev soak` runs on its test hosts: servers, disks, a client
 #   scripts/prerequisites.sh linters    what `./dev check` runs on scripts: Ruff, mypy, ShellCheck
 #
-# Also sourced, for its functions. Everything it says goes to stderr.
+# Also sourced for its functions, in a checkout and in a package. All messages go to stderr.
 
 readonly NEEDED_JDK=25
 readonly RUFF_VERSION=0.16.9
@@ -27,7 +27,7 @@ jdk_version() {
     sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release"
 }
 
-# Prints the home of the JDK to use: JAVA_HOME when it will do, else the oldest that will.
+# Prints the home of the JDK to use: JAVA_HOME if it is new enough, else the oldest one that is.
 find_jdk() {
     local home version best='' best_version=9999 on_path
     version=$(jdk_version "${JAVA_HOME:-/nonexistent}")
@@ -51,7 +51,7 @@ require_jdk() {
     local home
     home=$(find_jdk) || die "Matriarch needs a JDK $NEEDED_JDK or newer, and there is none in JAVA_HOME (${JAVA_HOME:-not set})," \
         "on the PATH or in /usr/lib/jvm. Install one (Temurin $NEEDED_JDK, or openjdk-$NEEDED_JDK-jdk-headless where the" \
-        "distribution has it), or set JAVA_HOME to where it is."
+        "distribution has it), or set JAVA_HOME to its directory."
     export JAVA_HOME=$home
 }
 
@@ -62,21 +62,22 @@ have_postgresql() {
 }
 have() { command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" ]; }
 
-# Lines of: package, a tab, what it is for; one for each that is missing among those that $1 needs.
+# Prints "PACKAGE<tab>PURPOSE" for each missing package that $1 needs.
 missing_packages() {
     case $1 in
         linters) missing_for_linters && return ;;
+        packaging) missing_for_packaging && return ;;
         venv) { for_python ensurepip || printf 'python3-venv\tinstalls Ruff\n'; } && return ;;
     esac
-    have_postgresql || printf 'postgresql\tthe database servers that Matriarch runs\n'
-    have etcd || printf 'etcd-server\tholds the leader lease\n'
-    have haproxy || printf 'haproxy\topens the ports of the services on each node\n'
-    have prometheus-postgres-exporter || printf 'prometheus-postgres-exporter\tanswers Prometheus for PostgreSQL on each node\n'
-    have pgbackrest || printf 'pgbackrest\tbackups, and the archive of WAL\n'
-    have pgbouncer || printf 'pgbouncer\tpools connections on each node, and holds them through a switchover\n'
-    have sshd || printf 'openssh-server\tthe way to a node\n'
+    have_postgresql || printf 'postgresql\tthe database server\n'
+    have etcd || printf 'etcd-server\tstores the leader key\n'
+    have haproxy || printf 'haproxy\troutes the service ports on each host\n'
+    have prometheus-postgres-exporter || printf 'prometheus-postgres-exporter\texports PostgreSQL metrics\n'
+    have pgbackrest || printf 'pgbackrest\tbackups and WAL archiving\n'
+    have pgbouncer || printf 'pgbouncer\tconnection pooling\n'
+    have sshd || printf 'openssh-server\tSSH access to the hosts\n'
     [ "$1" = servers ] && return
-    have ip || printf 'iproute2\tnetwork namespaces: hosts that can be cut off\n'
+    have ip || printf 'iproute2\tnetwork namespaces for test hosts\n'
     if [ "$1" = lab ]; then
         missing_for_lab
         return
@@ -85,17 +86,17 @@ missing_packages() {
         missing_for_soak
         return
     fi
-    have iptables || printf 'iptables\tcuts ways between hosts\n'
-    have mkfs.ext4 || printf 'e2fsprogs\tdisks of such hosts\n'
-    have etcdctl || printf 'etcd-client\tlooks into etcd, and changes its leader\n'
+    have iptables || printf 'iptables\tnetwork partitions between test hosts\n'
+    have mkfs.ext4 || printf 'e2fsprogs\tfile systems for test hosts\n'
+    have etcdctl || printf 'etcd-client\tinspects etcd and moves its leader\n'
     [ "$1" = live ] && return
-    have arping || printf 'iputils-arping\ttells neighbours where the address of the leader is now\n'
-    have sudo || printf 'sudo\tlets an agent move that address\n'
+    have arping || printf 'iputils-arping\tannounces the virtual IP\n'
+    have sudo || printf 'sudo\tlets an agent move the virtual IP\n'
     have mvn || printf 'maven\tbuilds Matriarch\n'
-    have dnsmasq || printf 'dnsmasq-base\tanswers for the names that Matriarch writes down, in a test\n'
-    [ -x /usr/bin/patronictl ] || printf 'patroni\treads the keys of our clusters with its own program, in a test\n'
-    for_python etcd || printf "python3-etcd\tPatroni's way to etcd\n"
-    have prometheus || printf 'prometheus\tasks whoever Matriarch names, in a test\n'
+    have dnsmasq || printf 'dnsmasq-base\ttests the DNS hosts files\n'
+    [ -x /usr/bin/patronictl ] || printf 'patroni\ttests that patronictl can read our etcd keys\n'
+    for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
+    have prometheus || printf 'prometheus\ttests the scrape targets\n'
 }
 missing_for_linters() {
     have shellcheck || printf 'shellcheck\tchecks shell scripts\n'
@@ -103,26 +104,31 @@ missing_for_linters() {
     [ -d /usr/lib/python3/dist-packages/psycopg2-stubs ] || printf 'python3-typeshed\tthe types of psycopg2\n'
     for_python psycopg2 || printf 'python3-psycopg2\timported by the benchmark and the soak test\n'
 }
+missing_for_packaging() {
+    have mvn || printf 'maven\tbuilds Matriarch\n'
+    have rpmbuild || printf 'rpm\twrites the .rpm\n'
+    have asciidoctor || printf 'asciidoctor\twrites the man pages\n'
+}
 missing_for_soak() {
     missing_for_clients
     have mkfs.ext4 || printf 'e2fsprogs\ta file system for each host\n'
 }
 missing_for_clients() {
     [ -x /usr/lib/postgresql/15/bin/initdb ] || printf 'postgresql-15\tthe version that all systems run\n'
-    [ -x /usr/bin/python3 ] || printf 'python3\truns the bench and its client\n'
-    for_python psycopg2 || printf 'python3-psycopg2\tthe client that writes\n'
+    [ -x /usr/bin/python3 ] || printf 'python3\truns the benchmark and its client\n'
+    for_python psycopg2 || printf 'python3-psycopg2\tthe benchmark client\n'
 }
 missing_for_lab() {
     missing_for_clients
     have patroni || printf 'patroni\tto compare with\n'
-    for_python etcd || printf "python3-etcd\tPatroni's way to etcd\n"
+    for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
     have pg_autoctl || printf 'pg-auto-failover-cli\tpg_auto_failover, to compare with\n'
     [ -f /usr/share/postgresql/15/extension/pgautofailover.control ] ||
         printf 'postgresql-15-auto-failover\tthe monitor of pg_auto_failover\n'
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `venv` or `all`.
+# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `packaging`, `venv` or `all`.
 require_packages() {
     local missing package why packages=()
     missing=$(missing_packages "$1")
@@ -132,20 +138,20 @@ require_packages() {
         packages+=("$package")
     done <<<"$missing"
     if ! command -v apt-get >/dev/null; then
-        die "this is no Debian; please install the counterparts of: ${packages[*]}"
+        die "apt-get was not found; install your distribution's equivalents of: ${packages[*]}"
     elif [ "$(id -u)" -eq 0 ]; then
         install_packages "${packages[@]}"
     elif sudo -n true 2>/dev/null; then
         say "installing with sudo"
         sudo -n bash "${BASH_SOURCE[0]}" install "${packages[@]}"
     else
-        die "only an administrator can install them: sudo apt-get install --no-install-recommends ${packages[*]}"
+        die "installing them needs root; run: sudo apt-get install --no-install-recommends ${packages[*]}"
     fi
     missing=$(missing_packages "$1")
     [ -z "$missing" ] || die "still missing after the installation: $(cut -f1 <<<"$missing" | paste -sd' ')"
 }
 
-# As root. Servers of this machine are none of our business: nothing is started, and no PostgreSQL cluster is created.
+# Needs root. Starts no service and creates no PostgreSQL cluster.
 install_packages() {
     say "installing: $*"
     local log policy=/usr/sbin/policy-rc.d clusters=/etc/postgresql-common/createcluster.d ours=()
@@ -155,14 +161,14 @@ install_packages() {
         ours+=("$policy")
     fi
     mkdir -p "$clusters"
-    printf 'create_main_cluster = false\n' >"$clusters/matriarch.conf"
-    ours+=("$clusters/matriarch.conf")
+    printf 'create_main_cluster = false\n' >"$clusters/matriarch-prerequisites.conf"
+    ours+=("$clusters/matriarch-prerequisites.conf")
     log=$(mktemp)
     ours+=("$log")
     # shellcheck disable=SC2064 # the list as it is now
     trap "rm -f ${ours[*]}" EXIT
     if ! apt_install "$@" >"$log" 2>&1; then
-        say "the package lists may be old: updating them"
+        say "installation failed; retrying after apt-get update"
         if ! { apt-get update -qq && apt_install "$@"; } >"$log" 2>&1; then
             tail -n 30 "$log" >&2
             die "apt-get could not install: $*"
@@ -177,9 +183,8 @@ apt_install() {
         -o DPkg::Lock::Timeout=120 -o Dpkg::Use-Pty=0 "$@" </dev/null
 }
 
-# PostgreSQL refuses to run as root. Its Debian package brings the user; other builds of it do not. Nodes are logged in to as
-# that user with a key, which an sshd without PAM refuses to an account that is locked, as the package leaves it: "no password"
-# instead of "locked" still lets nobody in with a password.
+# PostgreSQL does not run as root. Debian's package creates the user postgres; other builds do not. The package leaves the
+# account locked, and sshd without PAM refuses key logins to a locked account. The hash "*" is not locked and matches no password.
 require_postgres_user() {
     [ "$(id -u)" -eq 0 ] || return 0
     if ! id postgres >/dev/null 2>&1; then
@@ -187,7 +192,7 @@ require_postgres_user() {
         useradd --system --create-home --home-dir /var/lib/postgresql --shell /bin/bash postgres
     fi
     if [ "$(getent shadow postgres | cut -d: -f2)" = '!' ]; then
-        say "marking the account postgres as having no password instead of locked: sshd without PAM refuses keys to locked accounts"
+        say "unlocking the account postgres for SSH key logins (usermod -p '*'); password logins stay disabled"
         usermod -p '*' postgres
     fi
 }

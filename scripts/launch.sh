@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# Starts the JVM with the options that a command needs. Sourced after prerequisites.sh, by the launcher of a checkout and
+# by that of a package.
+
+readonly COMMON_OPTIONS=(
+    --enable-native-access=ALL-UNNAMED
+    --sun-misc-unsafe-memory-access=allow
+    -XX:-OmitStackTraceInFastThrow
+)
+
+# For short-lived commands, where startup time matters most.
+readonly CLIENT_OPTIONS=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+
+# Installs or names the servers that `demo` and `simulate --live` start.
+require_servers_of() { # ARGUMENT...
+    case " $* " in
+        *' --help '* | *' -h '*) ;;
+        ' demo '*) require_servers ;;
+        # Without root, the command itself reports that it needs root.
+        ' simulate '*'--live '*) [ "$(id -u)" -ne 0 ] || require_live ;;
+    esac
+}
+
+# Replaces this shell with the JVM. The AOT cache is optional.
+launch() { # JAVA JAR AOT_CACHE ARGUMENT...
+    local java=$1 jar=$2 cache=$3 options=("${COMMON_OPTIONS[@]}") huge=/sys/kernel/mm/transparent_hugepage/enabled
+    shift 3
+    case "${1:-}" in
+        server | demo | agent) ;;
+        simulate)
+            # Its threads share nothing and each has a small working set, so a concurrent collector only costs time.
+            options+=(-XX:+UseSerialGC -XX:+UseCompactObjectHeaders)
+            # The profile is flat: aggressive inlining takes long to compile and gains little.
+            options+=(-XX:FreqInlineSize=100 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000)
+            if [ -r $huge ] && ! grep -qF '[never]' $huge; then options+=(-XX:+UseTransparentHugePages); fi
+            # Each mutant reloads every class, so no method gets hot.
+            if [[ " $* " == *' --mutants '* ]]; then options+=(-XX:TieredStopAtLevel=1); fi
+            ;;
+        *)
+            options+=("${CLIENT_OPTIONS[@]}")
+            # The JVM ignores a cache of another JDK or jar; that needs no warning.
+            if [ -r "$cache" ]; then options+=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off); fi
+            ;;
+    esac
+    require_servers_of "$@"
+    # shellcheck disable=SC2086 # JAVA_OPTS holds several options
+    exec "$java" "${options[@]}" ${JAVA_OPTS:-} -jar "$jar" "$@"
+}
