@@ -719,6 +719,13 @@
   </build>
   <profiles>
     <profile>
+      <!-- ./dev package -->
+      <id>packages</id>
+      <modules>
+        <module>packaging</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- On unless -Dgates.skip: javac's lints, Error Prone and NullAway; all of them fail the build. -->
       <id>gates</id>
       <activation>
