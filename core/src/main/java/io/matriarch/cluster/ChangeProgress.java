@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.NodeView;
@@ -16,7 +17,6 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -24,7 +24,6 @@ import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
-import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import java.time.Duration;
@@ -97,25 +96,7 @@ final class ChangeProgress {
         var pledged = new PledgedStandbys(state, change.from(), seen, change.epoch());
         var best = pledged.best(change.standbys());
         if (best.isPresent()) {
-            return Reaction.of(new FailoverStarted(
-                            change.operation(),
-                            change.epoch(),
-                            Optional.of(change.from()),
-                            best.get(),
-                            (pledged.isEnded(change.standbys())
-                                            ? "%s has stopped for good, and this one has all that it acknowledged"
-                                            : "enough standbys have pledged that %s can acknowledge nothing, and this one has"
-                                                    + " all that it did")
-                                    .formatted(change.from()),
-                            change.failedAt(),
-                            change.suspectedAt(),
-                            pledged.evidence(now),
-                            pledged.verdicts(best.get()),
-                            Optional.of(pledged.standbysOf(best.get())),
-                            Optional.of(change.recordedAt()),
-                            now)
-                    .having(pledged.sharedBy(best.get()))
-                    .losing(PossibleLoss.NONE));
+            return Reaction.of(new FailoverDecision(state, seen, now).afterRevocation(change, pledged, best.get()));
         }
         if (pledged.isEnded(change.standbys()) && pledged.areAllThatAnswer()) {
             return giveUp(change, "%s is back, and none of the others may lead".formatted(change.from()));

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.failover.CandidateRanking;
+import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.LossBound;
@@ -22,7 +23,6 @@ import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterResumed;
-import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceTaskFailed;
@@ -386,7 +386,10 @@ public final class ClusterDecider {
         }
         var operation = ids.next();
         if (state.isStandby()) {
-            return handOver(operation, leader, chosen.get(), ranking);
+            return new Decision.Accepted(
+                    Optional.of(operation),
+                    List.of(new FailoverDecision(state, seen, now)
+                            .standbyLeaderSwitchover(operation, chosen.get(), ranking)));
         }
         return new Decision.Accepted(
                 Optional.of(operation),
@@ -396,26 +399,6 @@ public final class ClusterDecider {
                         leader.instance(),
                         chosen.get(),
                         ranking.choosing(chosen.get()),
-                        now)));
-    }
-
-    /** Nobody has to stop in a standby cluster, nor to write a checkpoint: another follows the upstream, and the rest follow that one. */
-    private Decision handOver(
-            OperationId operation, Leadership leader, InstanceId candidate, CandidateRanking ranking) {
-        return new Decision.Accepted(
-                Optional.of(operation),
-                List.of(new FailoverStarted(
-                        operation,
-                        seen.nextAfter(state.epoch()),
-                        Optional.of(leader.instance()),
-                        candidate,
-                        "another shall lead the standby cluster",
-                        now,
-                        now,
-                        List.of(new Evidence.OrderedByOperator(false, now)),
-                        ranking.choosing(candidate),
-                        Optional.empty(),
-                        Optional.empty(),
                         now)));
     }
 
@@ -465,27 +448,10 @@ public final class ClusterDecider {
             return refused(noCandidate(ranking, command.candidate()));
         }
         var operation = ids.next();
-        var condition = LeaderCondition.of(state, leader, seen, timings(), now);
-        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, seen, now));
-        evidence.add(new Evidence.OrderedByOperator(command.force(), now));
         return new Decision.Accepted(
                 Optional.of(operation),
-                List.of(LossBound.stated(
-                        state,
-                        seen,
-                        new FailoverStarted(
-                                operation,
-                                seen.nextAfter(state.epoch()),
-                                Optional.of(leader.instance()),
-                                chosen.get(),
-                                command.force() ? "an operator forced a failover" : "an operator ordered a failover",
-                                state.suspicion().map(s -> s.lastWellAt()).orElse(now),
-                                state.suspicion().map(s -> s.since()).orElse(now),
-                                evidence,
-                                ranking.choosing(chosen.get()),
-                                state.isQuorum() ? Optional.of(state.standbysUnder(chosen.get())) : Optional.empty(),
-                                Optional.empty(),
-                                now))));
+                List.of(new FailoverDecision(state, seen, now)
+                        .manual(operation, chosen.get(), ranking, reasonOf(command), evidenceOf(leader, command))));
     }
 
     /** Whether, in quorum mode, what is wanted may lose something: whoever else can take over loses nothing, also by force. */
@@ -504,9 +470,6 @@ public final class ClusterDecider {
                             : FailoverPolicy.pledgeArithmetic(state, leader, seen, now))));
         }
         var operation = ids.next();
-        var condition = LeaderCondition.of(state, leader, seen, timings(), now);
-        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, seen, now));
-        evidence.add(new Evidence.OrderedByOperator(command.force(), now));
         return new Decision.Accepted(
                 Optional.of(operation),
                 List.of(new RevocationStarted(
@@ -515,11 +478,22 @@ public final class ClusterDecider {
                         leader.instance(),
                         standbys.get().record(),
                         standbys.get().revision(),
-                        command.force() ? "an operator forced a failover" : "an operator ordered a failover",
+                        reasonOf(command),
                         state.suspicion().map(s -> s.lastWellAt()).orElse(now),
                         state.suspicion().map(s -> s.since()).orElse(now),
-                        evidence,
+                        evidenceOf(leader, command),
                         now)));
+    }
+
+    private static String reasonOf(ClusterCommand.Failover command) {
+        return command.force() ? "an operator forced a failover" : "an operator ordered a failover";
+    }
+
+    private List<Evidence> evidenceOf(Leadership leader, ClusterCommand.Failover command) {
+        var condition = LeaderCondition.of(state, leader, seen, timings(), now);
+        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, seen, now));
+        evidence.add(new Evidence.OrderedByOperator(command.force(), now));
+        return evidence;
     }
 
     private CandidateRanking rank(Leadership leader, long mayLackBytes, boolean planned) {

@@ -1,9 +1,9 @@
 package io.matriarch.cluster;
 
 import io.matriarch.failover.Assessment;
+import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
-import io.matriarch.failover.LossBound;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
@@ -19,7 +19,6 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
-import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -265,7 +264,7 @@ public final class ClusterReactions {
             case Assessment.RestartLeader restart -> new Reaction(restart(leader, restart), new TreeSet<>());
             case Assessment.Revoke revoke -> Reaction.of(revocation(suspected, leader, revoke));
             case Assessment.Promote promote ->
-                Reaction.of(LossBound.stated(state, seen, failover(suspected, leader, promote)));
+                Reaction.of(new FailoverDecision(suspected, seen, now).automatic(ids.next(), promote));
         };
     }
 
@@ -336,23 +335,5 @@ public final class ClusterReactions {
 
     private Epoch nextEpoch() {
         return seen.nextAfter(state.epoch());
-    }
-
-    private FailoverStarted failover(ClusterState suspected, Leadership leader, Assessment.Promote promote) {
-        var suspicion = suspected.suspicion();
-        return new FailoverStarted(
-                        ids.next(),
-                        nextEpoch(),
-                        Optional.of(leader.instance()),
-                        promote.candidate(),
-                        promote.reason(),
-                        suspicion.map(Suspicion::lastWellAt).orElse(now),
-                        suspicion.map(Suspicion::since).orElse(now),
-                        promote.evidence(),
-                        promote.candidates(),
-                        promote.standbys(),
-                        promote.revokedAt(),
-                        now)
-                .affirmedAt(seen.affirmedAt());
     }
 }

@@ -1,17 +1,14 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
-import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
-import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.Restoration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +36,7 @@ final class RestoreProgress {
         }
         return state.change().isPresent()
                 ? List.of()
-                : List.of(takeover(
-                        state, seen, instance.id(), task, task.restoration().orElseThrow(), now));
+                : List.of(new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
     }
 
     /** Timelines are told apart by their numbers alone, and the new leader's may have the number that the restored data have. */
@@ -58,30 +54,5 @@ final class RestoreProgress {
                 .filter(leader -> !leader.instance().equals(instance))
                 .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, seen, now)
                         .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
-    }
-
-    private static FailoverStarted takeover(
-            ClusterState state,
-            Observations seen,
-            InstanceId instance,
-            InstanceTask task,
-            Restoration restoration,
-            Instant now) {
-        return new FailoverStarted(
-                task.operation(),
-                seen.nextAfter(state.epoch()),
-                state.leader().map(Leadership::instance),
-                instance,
-                "its data are restored to " + restoration.sentence(),
-                now,
-                now,
-                List.of(new Evidence.OrderedByOperator(false, task.startedAt())),
-                List.of(),
-                state.isQuorum() ? Optional.of(state.standbysUnder(instance)) : Optional.empty(),
-                Optional.empty(),
-                Optional.of(restoration),
-                Optional.empty(),
-                Optional.empty(),
-                now);
     }
 }

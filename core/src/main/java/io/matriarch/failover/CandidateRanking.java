@@ -57,6 +57,21 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
         return new CandidateRanking(verdicts, LastResorts.of(state, seen));
     }
 
+    /** The most WAL that any instance is known to have, or the leader to have had. */
+    static Lsn lastKnownEnd(ClusterState state, Observations seen) {
+        return state.instances().keySet().stream()
+                .map(seen::node)
+                .flatMap(node -> node.position().stream())
+                .reduce(leadersEnd(state, seen), Lsn::max);
+    }
+
+    /** Only the leader's: what another had may have been rewound since. */
+    private static Lsn leadersEnd(ClusterState state, Observations seen) {
+        return state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).lastEnd())
+                .orElse(Lsn.ZERO);
+    }
+
     /** The best that is eligible. */
     public Optional<CandidateVerdict> best() {
         return verdicts.stream()

@@ -136,7 +136,7 @@ public sealed interface LeaderCondition {
         var node = seen.node(leader.instance());
         var server = report.postgres();
         var seenAt = node.reportedAt().orElse(now);
-        var deserted = report.commitsWait() && new Revocation(state, leader, seen, timings, now).isDeserted();
+        var deserted = report.commitsWait() && new SynchronousStandbys(state, leader, seen, timings, now).isDeserted();
         var full = server.isWritable() && Room.isOnlyElsewhere(state, leader.instance(), seen);
         if (leads(state, report) && !deserted && !full) {
             return new Well();

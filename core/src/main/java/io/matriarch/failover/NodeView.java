@@ -151,7 +151,7 @@ public record NodeView(
                 streamingSeenAt,
                 fencedAt,
                 step,
-                changes.after(this, next, at));
+                changes.after(report, lastEnd, next, at));
     }
 
     private List<Mark> further(Mark mark) {

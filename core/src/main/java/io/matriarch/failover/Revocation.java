@@ -2,32 +2,26 @@ package io.matriarch.failover;
 
 import io.matriarch.failover.Assessment.Need;
 import io.matriarch.failover.LeaderCondition.Trouble;
-import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Durability mode quorum: the lease of a suspected leader is not waited for. Enough of its standbys are detached that it can acknowledge
  * nothing any more, and the most advanced of them leads (docs/quorum.md). A wrong suspicion loses no data but aborts every open transaction,
  * so that is done at once only when the postmaster is dead or its host is gone. One that may be slow has to show no progress first.
  */
-final class Revocation {
+final class Revocation implements FailoverRule {
 
     /** How long PostgreSQL of a leader whose agent is there may look unwell. */
     private static final Duration UNWELL = Duration.ofSeconds(2);
@@ -37,6 +31,7 @@ final class Revocation {
     private final Observations seen;
     private final Timings timings;
     private final Instant now;
+    private final SynchronousStandbys standbys;
 
     Revocation(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         this.state = state;
@@ -44,20 +39,22 @@ final class Revocation {
         this.seen = seen;
         this.timings = timings;
         this.now = now;
+        this.standbys = new SynchronousStandbys(state, leader, seen, timings, now);
     }
 
     /**
      * Its agent says that PostgreSQL has ended: no witness is needed. One standby that has all of its WAL is enough, for its agent will
      * pledge itself. Without that, and without enough standbys, it is restarted where it is.
      */
-    Assessment whenStopped(LeaderCondition.Stopped stopped) {
+    @Override
+    public Assessment whenStopped(LeaderCondition.Stopped stopped) {
         var evidence = evidence(stopped);
         if (isRevocable()) {
             return wasStoppedInVain() && isUnchallenged()
                     ? leadAgain("the last try to replace it came to nothing", evidence)
                     : revoke("PostgreSQL of the leader stopped", said(stopped).evidence());
         }
-        if (record().isPresent() && leader.epoch().equals(state.epoch())) {
+        if (standbys.record().isPresent() && leader.epoch().equals(state.epoch())) {
             var complete = complete(stopped);
             if (complete.isPresent()) {
                 return revoke(
@@ -66,26 +63,27 @@ final class Revocation {
             }
             if (isWorthAsking(stopped)) {
                 return wait(
-                        FailoverPolicy.ASKING,
+                        ASKING,
                         "PostgreSQL of the leader stopped; the standbys are asked how much of its WAL they have",
                         evidence);
             }
         }
         if (!leader.epoch().equals(state.epoch())) {
             return isUnchallenged()
-                    ? leadAgain("its standbys cannot take over: " + arithmetic(), evidence)
+                    ? leadAgain("its standbys cannot take over: " + standbys.arithmetic(), evidence)
                     : refuse(evidence);
         }
         return state.suspicion().filter(Suspicion::restartOrdered).isPresent()
                 ? refuse(evidence)
                 : new Assessment.RestartLeader(
-                        "no standby in reach has all of its WAL, so it is restarted where it is: " + arithmetic(),
+                        "no standby in reach has all of its WAL, so it is restarted where it is: "
+                                + standbys.arithmetic(),
                         evidence,
                         List.of());
     }
 
     private Optional<InstanceId> complete(LeaderCondition.Stopped stopped) {
-        return counted()
+        return standbys.counted()
                 .filter(id -> stopped.endOfWal()
                         .filter(end -> positionOf(id).isAtLeast(end))
                         .isPresent())
@@ -95,15 +93,7 @@ final class Revocation {
     /** Whether one that it counted may have more than it said last; for a bounded time. */
     private boolean isWorthAsking(LeaderCondition.Stopped stopped) {
         return now.isBefore(stopped.seenAt().plus(timings.evidenceWait()))
-                && counted().anyMatch(id -> !seen.node(id).reportedAfter(stopped.seenAt()));
-    }
-
-    private Stream<InstanceId> counted() {
-        return reachable().stream()
-                .filter(id -> seen.node(id).isRunningStandby())
-                .filter(id -> record().stream()
-                        .flatMap(stored -> stored.record().inForce().stream())
-                        .anyMatch(set -> set.standbys().contains(id)));
+                && standbys.counted().anyMatch(id -> !seen.node(id).reportedAfter(stopped.seenAt()));
     }
 
     /**
@@ -123,7 +113,7 @@ final class Revocation {
      * is not, and acknowledge by its own record; until it and all others have accepted a later epoch.
      */
     private boolean isUnchallenged() {
-        var record = record().map(stored -> stored.record().epoch());
+        var record = standbys.record().map(stored -> stored.record().epoch());
         return record.filter(leader.epoch()::isBefore).isEmpty()
                 || state.instances().keySet().stream()
                         .filter(id -> !id.equals(leader.instance()))
@@ -141,17 +131,18 @@ final class Revocation {
                 evidence,
                 List.of(),
                 Optional.of(state.standbysUnder(leader.instance())),
-                record().map(StoredStandbys::revision));
+                standbys.record().map(StoredStandbys::revision));
     }
 
     /** Its agent is there and says that PostgreSQL does not serve. */
-    Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
+    @Override
+    public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
         var said = said(unhealthy);
         if (unhealthy.trouble() == Trouble.ENDING && isRevocable() && !wasStoppedInVain()) {
             return revoke("PostgreSQL of the leader ends", said.evidence());
         }
         if (unhealthy.trouble() == Trouble.DESERTED) {
-            unconnected().forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
+            standbys.unconnected().forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
         }
         if (!said.isEnough()) {
             return wait(
@@ -173,13 +164,15 @@ final class Revocation {
     }
 
     /** The orchestrator does not hear it; the standbys are the witnesses, and the leader key. */
-    Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
+    @Override
+    public Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
         var said = said(gone);
-        var hearing = witnesses(true);
+        var hearing = standbys.witnesses(true);
         hearing.forEach(
                 standby -> said.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), Testimony.LIVES));
         var settled = isHung() || isGone(gone);
-        witnesses(false).forEach(standby -> said.add(cutOff(standby), settled ? Testimony.CUT_OFF : Testimony.NOTHING));
+        standbys.witnesses(false)
+                .forEach(standby -> said.add(cutOff(standby), settled ? Testimony.CUT_OFF : Testimony.NOTHING));
         if (!hearing.isEmpty()) {
             return wait(
                     "standby-still-receives",
@@ -189,7 +182,7 @@ final class Revocation {
         if (!isRevocable()) {
             return refuse(said.evidence());
         }
-        if (!settled && (gone.hostAnswers() || isProbedAs(HostProbe.Result.ACCEPTED))) {
+        if (!settled && (gone.hostAnswers() || standbys.isProbedAs(HostProbe.Result.ACCEPTED))) {
             return wait(
                     "leader-slow",
                     WalProgress.reasonToWait("neither the agent nor replication is heard from", timings),
@@ -208,25 +201,13 @@ final class Revocation {
         if (seen.node(leader.instance()).fencedAt().isPresent()) {
             return true;
         }
-        return !isProbedAs(HostProbe.Result.ACCEPTED)
-                && (isProbedAs(HostProbe.Result.REFUSED)
-                        || (!gone.hostAnswers() && isProbedAs(HostProbe.Result.NO_ANSWER)));
-    }
-
-    private boolean isProbedAs(HostProbe.Result result) {
-        return reachable().stream().anyMatch(standby -> isProbedAs(result, standby));
-    }
-
-    private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
-        return seen.node(standby).probed(address()).filter(result::equals).isPresent();
+        return !standbys.isProbedAs(HostProbe.Result.ACCEPTED)
+                && (standbys.isProbedAs(HostProbe.Result.REFUSED)
+                        || (!gone.hostAnswers() && standbys.isProbedAs(HostProbe.Result.NO_ANSWER)));
     }
 
     private boolean isHung() {
         return WalProgress.isHung(state, leader, seen, timings, now);
-    }
-
-    private NodeAddress address() {
-        return state.instance(leader.instance()).orElseThrow().spec().address();
     }
 
     private Testimony said(LeaderCondition condition) {
@@ -273,95 +254,17 @@ final class Revocation {
         return new Evidence.StandbyCutOff(standby, positionOf(standby), now);
     }
 
-    /**
-     * Whether the network separates it from so many of its standbys that it can acknowledge nothing. One alone would have no standby to
-     * acknowledge its own writes, and is as likely to be the one that is cut off.
-     */
-    boolean isDeserted() {
-        var lost = unconnected();
-        return lost.size() > 1
-                && witnesses(true).isEmpty()
-                && record().filter(stored -> stored.record().isRevokedBy(lost)).isPresent();
-    }
-
-    /** The standbys that have streamed from it and now get no connection to it. One that is merely slow gets its handshake answered. */
-    private List<InstanceId> unconnected() {
-        return witnesses(false).stream()
-                .filter(this::hasStreamed)
-                .filter(standby -> isProbedAs(HostProbe.Result.NO_ANSWER, standby)
-                        || isProbedAs(HostProbe.Result.REFUSED, standby))
-                .toList();
-    }
-
-    private boolean hasStreamed(InstanceId standby) {
-        return seen.node(standby).hasStreamedFrom(leader);
-    }
-
     private Assessment revoke(String reason, List<Evidence> evidence) {
-        return new Assessment.Revoke(record().orElseThrow(), reason, evidence);
+        return new Assessment.Revoke(standbys.record().orElseThrow(), reason, evidence);
     }
 
     private Assessment refuse(List<Evidence> evidence) {
-        return new Assessment.Refuse("too-few-pledges", "nobody may lead: " + arithmetic(), evidence, List.of());
-    }
-
-    String arithmetic() {
-        var reachable = reachable();
-        if (!reachable.isEmpty() && !hasHeir(reachable)) {
-            return "no standby in reach that may lead is known to have the leader's WAL";
-        }
-        return record().map(stored -> stored.record().arithmetic(reachable))
-                .orElse(
-                        seen.key() instanceof LeaderKey.Unknown
-                                ? "etcd does not say whose acknowledgements the leader counts"
-                                : "the leader has not begun to wait for standbys, so none is known to have everything");
-    }
-
-    /** The one in etcd: the leader's, or that of a candidate which took the key and did not come to lead. That one has the leader's sets, too. */
-    private Optional<StoredStandbys> record() {
-        return seen.key().standbys().filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
-    }
-
-    /** Whether enough standbys can be asked to pledge, and one of them may lead; asked in vain, they would only be missed. */
-    Optional<StoredStandbys> revocable() {
-        var reachable = reachable();
-        return record().filter(stored -> stored.record().isRevokedBy(reachable)).filter(_ -> hasHeir(reachable));
-    }
-
-    private boolean hasHeir(SortedSet<InstanceId> standbys) {
-        return standbys.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayLead())
-                .anyMatch(id -> record().filter(
-                                stored -> PledgedStandbys.mayBeOfAnotherFork(state, seen, id, stored.record()))
-                        .isEmpty());
+        return new Assessment.Refuse(
+                "too-few-pledges", "nobody may lead: " + standbys.arithmetic(), evidence, List.of());
     }
 
     private boolean isRevocable() {
-        return revocable().isPresent();
-    }
-
-    private SortedSet<InstanceId> reachable() {
-        return state.instances().values().stream()
-                .filter(instance -> instance.task().isEmpty())
-                .map(InstanceState::id)
-                .filter(id -> !id.equals(leader.instance()) && isFresh(seen.node(id)))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private boolean isFresh(NodeView node) {
-        return node.isAttached() && node.reportedAfter(now.minus(timings.silence()));
-    }
-
-    /** The standbys that say they hear the leader, or those that say they do not. */
-    private List<InstanceId> witnesses(boolean hearing) {
-        return reachable().stream()
-                .filter(id -> seen.node(id).isRunningStandby())
-                .filter(id -> hears(seen.node(id)) == hearing)
-                .toList();
-    }
-
-    private boolean hears(NodeView node) {
-        return node.hears(address(), timings.standbySilence());
+        return standbys.revocable().isPresent();
     }
 
     private Lsn positionOf(InstanceId standby) {
@@ -369,7 +272,7 @@ final class Revocation {
     }
 
     private List<Evidence> evidence(LeaderCondition condition) {
-        return FailoverPolicy.evidenceOf(leader, condition, seen, now);
+        return LeaderEvidence.of(leader, condition, seen, now);
     }
 
     private static Assessment wait(String code, String reason, List<Evidence> evidence) {

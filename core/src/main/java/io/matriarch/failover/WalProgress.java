@@ -13,15 +13,11 @@ import java.util.stream.Stream;
 /** Whether a primary is slow or hung. As long as it flushes WAL, or a standby receives any, it is only slow. */
 public final class WalProgress {
 
-    /** The background writer and the checkpointer log less than this now and then, also while no client is served. */
-    private static final long LEAST_BYTES = 256;
-
     private WalProgress() {}
 
     /** Whether {@code end} shows work done since the previous observation, when the WAL ended at {@code before}. */
     public static boolean isMade(Optional<Lsn> before, Lsn end) {
-        return before.filter(last -> end.isAtLeast(last) && end.bytesAheadOf(last) < LEAST_BYTES)
-                .isEmpty();
+        return Changes.isProgress(before, end);
     }
 
     /** For how long there has been none, counted from when this orchestrator could have seen any. */

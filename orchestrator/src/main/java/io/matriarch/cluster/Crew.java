@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.node.NodeNews;
 import io.matriarch.node.NodeProfile;
@@ -51,7 +52,7 @@ final class Crew {
     private final TreeMap<InstanceId, ActorRef<NodeSupervisor.Command>> supervisors = new TreeMap<>();
     private final Map<InstanceId, NodeProfile> profiles = new TreeMap<>();
     private final Map<InstanceId, Assignment> assignments = new TreeMap<>();
-    private final Map<InstanceId, NodeSupervisor.Perform> works = new TreeMap<>();
+    private final Map<InstanceId, ToAgent.Perform> works = new TreeMap<>();
     private final Map<InstanceId, ToAgent> relayed = new TreeMap<>();
     private final Set<InstanceId> fencing = new LinkedHashSet<>();
     /** When a fence failed last; by the wall clock, which may be set back: then nothing is waited for. */
@@ -122,7 +123,7 @@ final class Crew {
     private void deploy(ClusterState state) {
         switch (state.lifecycle()) {
             case MANAGED, LEAVING -> {
-                var members = Directives.members(state);
+                var members = members(state);
                 state.instances().values().forEach(instance -> deploy(state, members, instance));
             }
             case UNKNOWN, REMOVED -> {}
@@ -131,12 +132,30 @@ final class Crew {
 
     private void deploy(ClusterState state, List<Member> members, InstanceState instance) {
         var id = instance.id();
-        var profile = Directives.profile(state, members, instance);
+        var profile = profile(state, members, instance);
         if (!supervisors.containsKey(id)) {
             enlist(profile);
         } else if (!profile.equals(profiles.put(id, profile))) {
             tell(id, new NodeSupervisor.Configure(profile));
         }
+    }
+
+    private static List<Member> members(ClusterState state) {
+        return state.instances().values().stream()
+                .map(member -> Member.of(member.spec()))
+                .toList();
+    }
+
+    private static NodeProfile profile(ClusterState state, List<Member> members, InstanceState instance) {
+        return new NodeProfile(
+                instance.id(),
+                instance.spec().address(),
+                instance.spec().settingsIn(state.settings()),
+                members,
+                Timings.of(state.settings()).lease(),
+                state.former(),
+                state.paused(),
+                state.handsOff().isPresent());
     }
 
     /** Returns whether nobody has to be told later. */
@@ -186,7 +205,9 @@ final class Crew {
         }
         Directives.work(state, seen, instance)
                 .filter(work -> !Objects.equals(work, works.put(id, work)))
-                .ifPresent(work -> tell(id, work));
+                .ifPresent(work -> tell(
+                        id,
+                        new NodeSupervisor.Perform(work.operation(), work.epoch(), work.work(), work.restoration())));
     }
 
     private void enlist(NodeProfile profile) {

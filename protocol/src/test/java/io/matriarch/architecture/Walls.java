@@ -1,8 +1,12 @@
 package io.matriarch.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -10,11 +14,15 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.matriarch.protocol.event.FailoverStarted;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -77,6 +85,20 @@ public final class Walls {
             .beFreeOfCycles()
             .because("a room that can be read alone can be changed alone");
 
+    static final ArchRule FAILOVER_CLASSES_FORM_NO_CYCLE = slices().assignedFrom(
+                    topLevelClassesOf("io.matriarch.failover"))
+            .should()
+            .beFreeOfCycles()
+            .because("the failover policy has to be readable from the top down");
+
+    static final ArchRule ONE_CLASS_BUILDS_A_FAILOVER_DECISION = noClasses()
+            .that(not(
+                    nameMatching("io\\.matriarch\\.(failover\\.FailoverDecision|protocol\\.event\\.FailoverStarted)")))
+            .should()
+            .accessTargetWhere(target(name(JavaConstructor.CONSTRUCTOR_NAME))
+                    .and(targetOwner(equivalentTo(FailoverStarted.class))))
+            .because("FailoverDecision alone defines what the journal records about a failover");
+
     static final ArchRule MODULES_POINT_ONE_WAY = noClasses()
             .that()
             .resideInAPackage("io.matriarch.persistence..")
@@ -115,6 +137,8 @@ public final class Walls {
             ONLY_SSH_SEES_SSHJ,
             ONLY_LEASE_SEES_ETCD,
             ROOMS_FORM_NO_CYCLE,
+            FAILOVER_CLASSES_FORM_NO_CYCLE,
+            ONE_CLASS_BUILDS_A_FAILOVER_DECISION,
             MODULES_POINT_ONE_WAY,
             TIME_AND_CHANCE_ARE_INJECTED,
             NO_FOREIGN_THREADS,
@@ -131,6 +155,23 @@ public final class Walls {
         return ALL.stream()
                 .map(wall -> DynamicTest.dynamicTest(
                         wall.getDescription(), () -> wall.allowEmptyShould(true).check(production)));
+    }
+
+    /** One slice for each source file: a nested class belongs to its top-level class. */
+    private static SliceAssignment topLevelClassesOf(String packageName) {
+        return new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().equals(packageName)
+                        ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the classes of " + packageName;
+            }
+        };
     }
 
     private static ArchCondition<JavaClass> liveInAPackageMarked() {

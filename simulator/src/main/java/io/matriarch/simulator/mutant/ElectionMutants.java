@@ -23,6 +23,7 @@ final class ElectionMutants {
     private static final int MOST_SEEDS = 60;
 
     private static final String POLICY = "failover.FailoverPolicy#";
+    private static final String ASYNC = "failover.AsyncFailover#";
     private static final String RANKING = "failover.CandidateRanking#";
     private static final String HOOKS = "simulator.mutant.OrchestratorHooks#";
 
@@ -76,13 +77,13 @@ final class ElectionMutants {
                         aLaggardAndTheLeaderDies(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         callYields(RANKING + "objection", "failover.NodeView#reportedAfter", TRUE),
-                        callYields(POLICY + "isWaitingForReports", "failover.NodeView#reportedAfter", TRUE)),
+                        callYields(ASYNC + "isWaitingForReports", "failover.NodeView#reportedAfter", TRUE)),
                 mutant(
                         "nobody-is-waited-for",
                         "the first standby that answers is promoted, whatever the others have",
                         aLaggardAndTheLeaderDies(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn(POLICY + "isWaitingForReports", FALSE)),
+                        alwaysReturn(ASYNC + "isWaitingForReports", FALSE)),
                 mutant(
                         "lag-cap-ignored",
                         "a standby is promoted however much WAL it lacks",
@@ -96,7 +97,7 @@ final class ElectionMutants {
                         strike(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
                                 .and(10, 20, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
-                        mapArgument(POLICY + "whenStopped", POLICY + "rank", 2, HOOKS + "anyLack")),
+                        mapArgument(ASYNC + "whenStopped", ASYNC + "rank", 2, HOOKS + "anyLack")),
                 mutant(
                         "complete-standby-passed-over",
                         "a crashed leader is restarted where it is although a standby has all of its WAL",
@@ -109,13 +110,13 @@ final class ElectionMutants {
                         strike(1, 5, 35, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 5, 35, new Fault.CutFromPeers(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        replaceCall(POLICY + "whenUnreachable", "failover.Observations#key", HOOKS + "unheld")),
+                        replaceCall(ASYNC + "whenUnreachable", "failover.Observations#key", HOOKS + "unheld")),
                 mutant(
                         "served-standbys-ignored",
                         "standbys that still receive WAL do not speak for the leader",
                         aLeaderThatOutlivesItsLease(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn(POLICY + "standbysStillServed", NO_ONE)),
+                        alwaysReturn("failover.Fencing#standbysStillServed", NO_ONE)),
                 mutant(
                         "restart-taken-for-a-loss",
                         "a leader that an operator has restarted is replaced",
@@ -128,8 +129,8 @@ final class ElectionMutants {
                         anAgentThatDiesAgainAndAgainAsItsLeaseRunsOut(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields(
-                                POLICY + "whenLeaseIsOver", "failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
-                        alwaysReturn(POLICY + "standbysStillServed", NO_ONE)),
+                                ASYNC + "whenLeaseIsOver", "failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
+                        alwaysReturn("failover.Fencing#standbysStillServed", NO_ONE)),
                 mutant(
                         "fence-without-answer-is-done",
                         "a fence that gave no answer counts as one that succeeded",
@@ -163,7 +164,7 @@ final class ElectionMutants {
                         "nobody sees that one that was given up has taken the leader key after all",
                         oneThatWasGivenUpTakesTheKey(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn(POLICY + "heir", EMPTY)),
+                        alwaysReturn("failover.Confirmation#heir", EMPTY)),
                 mutant(
                         "force-overrules-fencing",
                         "an operator can force a failover although the old leader may live",

@@ -255,7 +255,7 @@ final class QuorumMutants {
                         "a leader that the orchestrator does not hear is replaced although standbys hear it",
                         strike(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("failover.Revocation#witnesses", NO_ONE),
+                        alwaysReturn("failover.SynchronousStandbys#witnesses", NO_ONE),
                         alwaysReturn("failover.Revocation#isGone", TRUE),
                         alwaysReturn("failover.Testimony#isEnough", TRUE)));
     }

@@ -27,18 +27,12 @@ final class TellingMutants {
                         "silence-untold",
                         "an agent that has been silent for seconds is said to have been for none",
                         drawn("host-crashed"),
-                        callYields(
-                                "failover.FailoverPolicy#evidenceOf",
-                                "failover.LeaderCondition$Unreachable#silence",
-                                ZERO)),
+                        callYields("failover.LeaderEvidence#of", "failover.LeaderCondition$Unreachable#silence", ZERO)),
                 mutant(
                         "end-of-wal-untold",
                         "where the WAL of a stopped leader ends is not said, though it is known",
                         drawn("postmaster-killed"),
-                        callYields(
-                                "failover.FailoverPolicy#evidenceOf",
-                                "failover.LeaderCondition$Stopped#endOfWal",
-                                EMPTY)),
+                        callYields("failover.LeaderEvidence#of", "failover.LeaderCondition$Stopped#endOfWal", EMPTY)),
                 mutant(
                         "refused-without-reasons",
                         "that nobody may lead is said, and not of each why",

@@ -5,7 +5,6 @@ import static io.matriarch.testing.Scene.aDeclaredCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.node.NodeSupervisor;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -613,7 +612,7 @@ class ClusterReactionsTest {
                         scene.state(),
                         scene.seen(),
                         scene.state().instance(instance(1)).orElseThrow()))
-                .contains(new NodeSupervisor.Perform(operation(scene), new Epoch(1), ToAgent.Work.CHECKPOINT));
+                .contains(new ToAgent.Perform(operation(scene), new Epoch(1), ToAgent.Work.CHECKPOINT));
 
         var ready = handingOver();
         assertThat(ready.recorded()).last().isInstanceOf(SwitchoverPrepared.class);

@@ -4,7 +4,6 @@ import static io.matriarch.testing.Scene.aCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.node.NodeSupervisor;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.Membership;
@@ -55,8 +54,8 @@ class RestoreProgressTest {
         var instance = scene.state().instance(instance(1)).orElseThrow();
 
         assertThat(Directives.work(scene.state(), scene.seen(), instance))
-                .contains(new NodeSupervisor.Perform(
-                        operation(scene), new Epoch(1), ToAgent.Work.RESTORE, Optional.of(BEFORE)));
+                .contains(
+                        new ToAgent.Perform(operation(scene), new Epoch(1), ToAgent.Work.RESTORE, Optional.of(BEFORE)));
         assertThat(scene.react().recorded()).last().isInstanceOf(InstanceTaskStarted.class);
         assertThat(scene.state().change()).isEmpty();
     }

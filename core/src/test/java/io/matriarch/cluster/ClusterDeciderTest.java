@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.matriarch.failover.Observations;
-import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -26,17 +25,21 @@ import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.RoleDetails;
+import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ClusterDeciderTest {
@@ -60,9 +63,23 @@ class ClusterDeciderTest {
 
     @Test
     void aNewerPasswordIsGoodForItsWholeTermAndTheSameOneNoLonger() {
-        var declared = Inventories.orders("pg_users: [{ name: guest, password: x, expire_in: 7 }]")
-                .spec()
-                .settings();
+        var details =
+                new RoleDetails(new TreeMap<>(), Optional.of(7), Optional.empty(), Optional.empty(), Optional.empty());
+        var guest = new RoleSpec(
+                new RoleName("guest"),
+                1,
+                true,
+                false,
+                false,
+                false,
+                true,
+                false,
+                false,
+                -1,
+                List.of(),
+                Optional.empty(),
+                Optional.of(details));
+        var declared = ClusterSettings.defaults().withRoles(List.of(guest));
         var before = declared.datedAt(Instant.EPOCH);
         var later = Instant.EPOCH.plus(Duration.ofDays(3));
 

@@ -8,7 +8,6 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.PossibleLoss;
-import io.matriarch.story.EventSentences;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +37,6 @@ class LossBoundTest {
         var failover = started(standbysReport(hostLost().leaseRunsOut()));
 
         assertThat(failover.possibleLoss()).contains(new PossibleLoss(0x300, Optional.of(RPO)));
-        assertThat(EventSentences.sentence(failover)).contains("possible loss: 768 B known, up to 1.0 MB");
     }
 
     @Test

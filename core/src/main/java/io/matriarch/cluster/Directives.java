@@ -2,10 +2,6 @@ package io.matriarch.cluster;
 
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
-import io.matriarch.failover.Timings;
-import io.matriarch.node.NodeProfile;
-import io.matriarch.node.NodeSupervisor;
-import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -13,37 +9,18 @@ import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import java.util.List;
 import java.util.Optional;
 
-/** What each supervisor has to be told, derived from the state: the profile of its node and the works to be performed. */
+/** The one-off task that each agent has to perform, derived from the state. */
 final class Directives {
 
     private Directives() {}
-
-    static List<Member> members(ClusterState state) {
-        return state.instances().values().stream()
-                .map(member -> Member.of(member.spec()))
-                .toList();
-    }
-
-    static NodeProfile profile(ClusterState state, List<Member> members, InstanceState instance) {
-        return new NodeProfile(
-                instance.id(),
-                instance.spec().address(),
-                instance.spec().settingsIn(state.settings()),
-                members,
-                Timings.of(state.settings()).lease(),
-                state.former(),
-                state.paused(),
-                state.handsOff().isPresent());
-    }
 
     /**
      * The work to perform on an instance now, in the epoch of its assignment: an agent performs nothing of another. Data is
      * deleted only after its server is at rest.
      */
-    static Optional<NodeSupervisor.Perform> work(ClusterState state, Observations seen, InstanceState instance) {
+    static Optional<ToAgent.Perform> work(ClusterState state, Observations seen, InstanceState instance) {
         var node = seen.node(instance.id());
         if (state.removal().isPresent()) {
             var removal = state.removal().get();
@@ -54,7 +31,7 @@ final class Directives {
     }
 
     /** So that the shutdown of a switchover has little left to write. */
-    private static Optional<NodeSupervisor.Perform> checkpointAhead(ClusterState state, InstanceId id) {
+    private static Optional<ToAgent.Perform> checkpointAhead(ClusterState state, InstanceId id) {
         return state.change()
                 .filter(change -> change instanceof LeadershipChange.Switchover switchover
                         && switchover.isBeingPrepared()
@@ -62,8 +39,7 @@ final class Directives {
                 .flatMap(change -> perform(state, id, change.operation(), ToAgent.Work.CHECKPOINT));
     }
 
-    private static Optional<NodeSupervisor.Perform> work(
-            ClusterState state, InstanceId id, NodeView node, InstanceTask task) {
+    private static Optional<ToAgent.Perform> work(ClusterState state, InstanceId id, NodeView node, InstanceTask task) {
         return switch (task.kind()) {
             case RESTART -> perform(state, id, task.operation(), ToAgent.Work.RESTART);
             case REINIT -> perform(state, id, task.operation(), ToAgent.Work.REINIT);
@@ -71,23 +47,23 @@ final class Directives {
             case BACKUP_DIFF -> perform(state, id, task.operation(), ToAgent.Work.BACKUP_DIFF);
             case BACKUP_INCR -> perform(state, id, task.operation(), ToAgent.Work.BACKUP_INCR);
             case RESTORE ->
-                perform(state, id, task.operation(), ToAgent.Work.RESTORE)
-                        .map(perform -> perform.making(task.restoration()));
+                Assignments.of(state, id)
+                        .map(assignment -> new ToAgent.Perform(
+                                task.operation(), assignment.epoch(), ToAgent.Work.RESTORE, task.restoration()));
             case REMOVE -> Optional.empty();
             case REMOVE_WITH_DATA -> deletion(state, id, node, task.operation());
         };
     }
 
-    private static Optional<NodeSupervisor.Perform> deletion(
+    private static Optional<ToAgent.Perform> deletion(
             ClusterState state, InstanceId id, NodeView node, OperationId operation) {
         return node.isAttached() && TaskProgress.isAtRest(node)
                 ? perform(state, id, operation, ToAgent.Work.DELETE_DATA)
                 : Optional.empty();
     }
 
-    private static Optional<NodeSupervisor.Perform> perform(
+    private static Optional<ToAgent.Perform> perform(
             ClusterState state, InstanceId id, OperationId operation, ToAgent.Work work) {
-        return Assignments.of(state, id)
-                .map(assignment -> new NodeSupervisor.Perform(operation, assignment.epoch(), work));
+        return Assignments.of(state, id).map(assignment -> new ToAgent.Perform(operation, assignment.epoch(), work));
     }
 }

@@ -5,8 +5,6 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.matriarch.agent.postgres.Observation;
-import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.failover.Assessment.Need;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Appeal;
@@ -15,7 +13,6 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.testing.Scene;
@@ -293,10 +290,18 @@ class FailoverPolicyTest {
 
     @Test
     void restartsNothingWhereTheLeaderHasNoDataOfTheClusterAnyMore() {
-        var anothers = new DataDirectory.Present(
-                new SystemIdentifier("42"), new Timeline(1), new Timeline(1), false, true, new Lsn(7), 15);
-        for (var found :
-                List.of(PostgresReport.of(ServerState.ABSENT), Observation.ended(anothers, false, Optional.empty()))) {
+        var anothers = new PostgresReport(
+                ServerState.STOPPED,
+                Optional.empty(),
+                Optional.of(new SystemIdentifier("42")),
+                Optional.of(new Timeline(1)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
+        for (var found : List.of(PostgresReport.of(ServerState.ABSENT), anothers)) {
             var scene = aCluster()
                     .report(1, found, Optional.of(new Epoch(1)))
                     .after(A_MOMENT)

@@ -1,0 +1,354 @@
+package io.matriarch.failover;
+
+import io.matriarch.failover.Assessment.Need;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerRole;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Lsn;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Durability mode async: no standby is promoted before the old primary is fenced. That is certain when its agent reports PostgreSQL stopped;
+ * when its lease has expired, because it stops itself before that; or, where the host is reachable and the agent is not, when PostgreSQL was
+ * killed over SSH.
+ */
+final class AsyncFailover implements FailoverRule {
+
+    private final ClusterState state;
+    private final Leadership leader;
+    private final Observations seen;
+    private final Timings timings;
+    private final Instant now;
+    private final Confirmation confirmation;
+
+    AsyncFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        this.state = state;
+        this.leader = leader;
+        this.seen = seen;
+        this.timings = timings;
+        this.now = now;
+        this.confirmation = new Confirmation(state, leader, seen, timings, now);
+    }
+
+    /**
+     * PostgreSQL has ended under a living agent. What its disk has and no standby has would be lost by a failover, so it is
+     * compared first; a restart in place loses nothing and takes longer.
+     */
+    @Override
+    public Assessment whenStopped(LeaderCondition.Stopped stopped) {
+        var evidence = evidence(stopped);
+        var tried = state.suspicion()
+                .filter(s -> s.restartOrdered() || s.isLastTried(leader.instance()))
+                .isPresent();
+        var lost = hasNoData();
+        if (WithoutEtcd.isEverybody(state, leader, seen)) {
+            return tried || lost
+                    ? waitForEtcd(evidence)
+                    : restart("etcd does not answer, so nobody else could lead", evidence);
+        }
+        if (lost) {
+            return promoteBest(
+                    evidence,
+                    stopped.seenAt(),
+                    "the leader has no data of this cluster any more, so there is nothing to start");
+        }
+        if (tried || (stopped.endOfWal().isEmpty() && !confirmation.isInCurrentEpoch())) {
+            return promoteBest(evidence, stopped.seenAt(), "PostgreSQL of the leader stopped and did not come back");
+        }
+        var end = stopped.endOfWal();
+        var complete = rank(stopped.seenAt(), end.orElse(lastKnownEnd()), 0, end.isPresent());
+        var best = complete.bestOfAll();
+        if (stopped.endOfWal().isPresent() && best.isPresent()) {
+            return promote(
+                    complete,
+                    best.get(),
+                    "PostgreSQL of the leader stopped, and %s has all of its WAL"
+                            .formatted(best.get().instance()),
+                    evidence);
+        }
+        if (isWorthWaitingForStandbys(stopped) || isWorthHearingAll()) {
+            return wait(
+                    ASKING,
+                    "PostgreSQL of the leader stopped; the standbys are asked how much of its WAL they have",
+                    evidence,
+                    Need.FRESH_REPORTS);
+        }
+        if (!confirmation.isInCurrentEpoch()) {
+            return confirmation.ofPrimary(
+                    evidence, complete, "its own disk has more WAL than any standby that could be tried");
+        }
+        return new Assessment.RestartLeader(
+                "no standby has all of its WAL, so it is restarted where it is", evidence, complete.verdicts());
+    }
+
+    /** A leader that does not reach etcd may not get the key. An orchestrator that has just begun hears first whether another has all its WAL. */
+    private boolean isWorthHearingAll() {
+        return WithoutEtcd.isOnlyTheLeader(leader, seen)
+                && now.isBefore(seen.startedAt().plus(timings.silence()))
+                && state.instances().keySet().stream()
+                        .anyMatch(id -> seen.node(id).word().isEmpty());
+    }
+
+    private static Assessment restart(String why, List<Evidence> evidence) {
+        return new Assessment.RestartLeader(why + ": it is restarted where it is", evidence, List.of());
+    }
+
+    private static Assessment waitForEtcd(List<Evidence> evidence) {
+        return wait("etcd-unreachable", "etcd does not answer, so nobody else could lead", evidence, Need.LEADER_KEY);
+    }
+
+    /** Its disk was replaced, say, or is not mounted, or another cluster's is. */
+    private boolean hasNoData() {
+        return seen.node(leader.instance())
+                .postgres()
+                .filter(server -> server.state() == ServerState.ABSENT || isOfAnotherSystem(server))
+                .isPresent();
+    }
+
+    private boolean isOfAnotherSystem(PostgresReport server) {
+        return state.system().isPresent()
+                && server.system()
+                        .filter(id -> !state.system().get().equals(id))
+                        .isPresent();
+    }
+
+    /** Who streams by way of another goes on with that, and will not have more than that one. */
+    private boolean isWorthWaitingForStandbys(LeaderCondition.Stopped stopped) {
+        var patience = stopped.seenAt().plus(timings.evidenceWait());
+        var address = state.instance(leader.instance()).orElseThrow().spec().address();
+        return now.isBefore(patience)
+                && state.instances().keySet().stream()
+                        .filter(id -> !id.equals(leader.instance()))
+                        .map(seen::node)
+                        .filter(NodeView::isAttached)
+                        .filter(NodeView::isRunningStandby)
+                        .anyMatch(node -> !node.reportedAfter(stopped.seenAt()) || node.streamsFrom(address));
+    }
+
+    /**
+     * The agent is there and works on it, or will kill PostgreSQL when its authority ends: then it is stopped. When that takes too long,
+     * another leads: the agent has to stop PostgreSQL and give the key back first.
+     */
+    @Override
+    public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
+        var overdue = overdue(unhealthy);
+        if (overdue.isPresent()) {
+            return WithoutEtcd.isEverybody(state, leader, seen)
+                    ? waitForEtcd(evidence(unhealthy))
+                    : promoteBest(evidence(unhealthy), now.minus(timings.silence()), overdue.get());
+        }
+        return wait(
+                "leader-unhealthy",
+                unhealthy.mayBeSlowness()
+                        ? WalProgress.reasonToWait(unhealthy.what(), timings)
+                        : "the leader's agent is there: %s; it stops PostgreSQL itself when its lease runs out"
+                                .formatted(unhealthy.what()),
+                evidence(unhealthy),
+                Need.LEADER_KEY);
+    }
+
+    /** Why the leader is waited for no longer. A restart takes its time, and a full disk is waited for until a greedy query has ended. */
+    private Optional<String> overdue(LeaderCondition.Unhealthy unhealthy) {
+        var unpromoted = Optional.of("the leader could not be promoted").filter(_ -> hasFailedToBePromoted());
+        return switch (unhealthy.trouble()) {
+            case COMMITS_HANG, DESERTED -> hung();
+            case SILENT -> unpromoted.or(this::hung);
+            case NO_ROOM -> unhealthyFor(timings.silence());
+            case ENDING ->
+                isLeaseLongOver()
+                        ? Optional.of("the leader's lease is over, and its PostgreSQL was killed and has not ended yet")
+                        : unhealthyFor(timings.restart());
+            case ON_ITS_WAY -> unpromoted.or(() -> unhealthyFor(timings.restart()));
+        };
+    }
+
+    private Optional<String> hung() {
+        return WalProgress.isHung(state, leader, seen, timings, now)
+                ? Optional.of("the primary has made no WAL progress for %d s"
+                        .formatted(timings.stall().toSeconds()))
+                : Optional.empty();
+    }
+
+    private Optional<String> unhealthyFor(Duration patience) {
+        var suspected = state.suspicion().map(s -> s.since()).orElse(now);
+        var attached = seen.node(leader.instance()).contact().since();
+        // How long it was away before it came back says nothing about how it starts.
+        var since = attached.isAfter(suspected) ? attached : suspected;
+        return now.isBefore(since.plus(patience))
+                ? Optional.empty()
+                : Optional.of("the leader's agent is there and PostgreSQL did not become well in %d s"
+                        .formatted(patience.toSeconds()));
+    }
+
+    /** It had its time for that: a standby that was tried last, as the leader of a standby cluster is that shall accept writes from now on. */
+    private boolean hasFailedToBePromoted() {
+        return seen.node(leader.instance())
+                        .postgres()
+                        .flatMap(PostgresReport::role)
+                        .filter(ServerRole.STANDBY::equals)
+                        .isPresent()
+                && state.suspicion()
+                        .filter(suspicion -> suspicion.isLastTried(leader.instance()))
+                        .isPresent();
+    }
+
+    /** Then a server that is still there was killed and cannot end, for its disk stands still, say: it accepts nothing, and will not soon. */
+    private boolean isLeaseLongOver() {
+        return seen.key() instanceof LeaderKey.Absent
+                && !now.isBefore(seen.keySince().plus(timings.silence()));
+    }
+
+    @Override
+    public Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
+        var evidence = evidence(gone);
+        return switch (seen.key()) {
+            case LeaderKey.Unknown u ->
+                wait(
+                        "etcd-unreachable",
+                        "etcd does not say who holds the leader key: " + u.why(),
+                        evidence,
+                        Need.LEADER_KEY);
+            // Another could take the key only when the leader's lease was over.
+            case LeaderKey.Held _ when confirmation.successor().isPresent() -> whenLeaseIsOver(gone, evidence);
+            case LeaderKey.Held held ->
+                wait(
+                        "lease-held",
+                        "the leader key is still held by %s; its agent keeps PostgreSQL writable until it runs out"
+                                .formatted(held.holder()),
+                        evidence,
+                        Need.LEADER_KEY);
+            case LeaderKey.Absent absent -> whenLeaseIsOver(gone, evidence);
+        };
+    }
+
+    /** The lease is over, so a living agent has stopped PostgreSQL. Where that can be made sure of over SSH, it is. */
+    private Assessment whenLeaseIsOver(LeaderCondition.Unreachable gone, List<Evidence> evidence) {
+        if (state.isStandby()) {
+            return promoteBest(
+                    evidence,
+                    seen.keySince(),
+                    "the lease of the standby cluster's leader has run out; it accepted no writes, so it need not be fenced");
+        }
+        var node = seen.node(leader.instance());
+        var fencedAt = node.fencedAt();
+        var fenced = fencedAt.isPresent();
+        // Another fence would only kill the agent that was started after the last one, and is slow to report.
+        var starting = node.isAttached() && node.changes().fencedSinceReport();
+        if (gone.hostAnswers() && !fenced && !starting) {
+            return wait(
+                    "fencing",
+                    "the lease is over and the host answers, its agent does not: PostgreSQL is being killed over SSH",
+                    evidence,
+                    Need.FENCE);
+        }
+        if (!fenced) {
+            var alive = new Fencing(state, leader, seen, timings, now).standbysStillServed();
+            if (!alive.isEmpty()) {
+                return wait(
+                        "standby-still-receives",
+                        "the lease is over, yet a standby still receives WAL: the old leader may live",
+                        joined(evidence, alive),
+                        Need.FRESH_REPORTS);
+            }
+        }
+        if (WithoutEtcd.isAnybodyBound(state, leader, seen)) {
+            return wait(
+                    "promised",
+                    "the standbys have promised the old leader to take no leader key yet: it may go on without etcd",
+                    evidence,
+                    Need.FRESH_REPORTS);
+        }
+        // Where its agent did not end PostgreSQL, that wrote on until it was killed.
+        var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
+        return promoteBest(evidence, silentSince, "the leader's lease has run out and nothing is heard from it");
+    }
+
+    /** The most advanced that is near enough; so all standbys that can be asked are heard first, for a bounded time. */
+    private Assessment promoteBest(List<Evidence> evidence, Instant newerThan, String reason) {
+        var ranking = rank(newerThan, lastKnownEnd(), mayLackBytes(), false);
+        var mayWait = ranking.best().isEmpty() || now.isBefore(newerThan.plus(timings.evidenceWait()));
+        if (mayWait && isWaitingForReports(newerThan)) {
+            return wait(
+                    ASKING,
+                    "the old leader cannot write any more; the standbys are asked how much WAL they have",
+                    evidence,
+                    Need.FRESH_REPORTS);
+        }
+        var unbounded = LossBound.objection(state, leader, seen);
+        if (ranking.best().isPresent() && unbounded.isPresent()) {
+            var rejected = LossBound.rejecting(ranking);
+            return new Assessment.Refuse(
+                    "lag-on-record",
+                    "%s (%s)".formatted(unbounded.get(), String.join("; ", rejected.reasons(Optional.empty()))),
+                    evidence,
+                    rejected.verdicts());
+        }
+        if (ranking.best().isPresent()) {
+            return promote(ranking, ranking.best().get(), reason, evidence);
+        }
+        return new Assessment.Refuse(
+                "no-candidate",
+                "nobody may lead: " + String.join("; ", ranking.reasons(Optional.empty())),
+                evidence,
+                ranking.verdicts());
+    }
+
+    /** What a standby cluster has comes from its upstream, and comes again. */
+    private long mayLackBytes() {
+        return state.isStandby() ? Long.MAX_VALUE : state.settings().rpoBytes();
+    }
+
+    private boolean isWaitingForReports(Instant newerThan) {
+        return state.instances().keySet().stream()
+                .filter(id -> !id.equals(leader.instance()))
+                .map(seen::node)
+                .anyMatch(node -> node.isAttached() && !node.reportedAfter(newerThan));
+    }
+
+    private static Assessment promote(
+            CandidateRanking ranking, CandidateVerdict best, String reason, List<Evidence> evidence) {
+        return new Assessment.Promote(
+                best.instance(),
+                reason,
+                evidence,
+                ranking.choosing(best.instance()),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    private CandidateRanking rank(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal) {
+        return CandidateRanking.of(
+                state, leader, seen, new CandidateRanking.Bar(newerThan, end, mayLackBytes, isFinal, false));
+    }
+
+    /** The most WAL that the leader is known to have had: by its own reports, or because a standby has it. */
+    private Lsn lastKnownEnd() {
+        return CandidateRanking.lastKnownEnd(state, seen);
+    }
+
+    private List<Evidence> evidence(LeaderCondition condition) {
+        return LeaderEvidence.of(leader, condition, seen, now);
+    }
+
+    private static List<Evidence> joined(List<Evidence> some, List<Evidence> more) {
+        var all = new ArrayList<>(some);
+        all.addAll(more);
+        return all;
+    }
+
+    private static Assessment.Wait wait(String code, String reason, List<Evidence> evidence, Need... needs) {
+        SortedSet<Need> sorted = new TreeSet<>(List.of(needs));
+        return new Assessment.Wait(code, reason, evidence, sorted);
+    }
+}

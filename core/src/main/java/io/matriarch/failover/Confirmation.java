@@ -1,0 +1,115 @@
+package io.matriarch.failover;
+
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Starts a new epoch without ranking candidates: for the instance that already holds the leader key, or for the current primary after an
+ * aborted change of leader.
+ */
+final class Confirmation {
+
+    private final ClusterState state;
+    private final Leadership leader;
+    private final Observations seen;
+    private final Timings timings;
+    private final Instant now;
+
+    Confirmation(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        this.state = state;
+        this.leader = leader;
+        this.seen = seen;
+        this.timings = timings;
+        this.now = now;
+    }
+
+    /** Who holds the key may have accepted writes, whatever the old leader said last. */
+    Optional<Assessment> ofKeyHolder(LeaderCondition condition) {
+        return successor()
+                .filter(holder -> !seen.deniesToLead(holder, timings.silence(), now))
+                .map(holder -> confirm(holder, condition));
+    }
+
+    /** A candidate that was given up, and then took the leader key after all. */
+    Optional<InstanceId> successor() {
+        return heir(state, seen).filter(holder -> !holder.equals(leader.instance()));
+    }
+
+    /** Who holds the leader key in an epoch after the leader's. */
+    static Optional<InstanceId> heir(ClusterState state, Observations seen) {
+        return switch (seen.key()) {
+            case LeaderKey.Held held
+            when state.leader()
+                    .filter(leader -> leader.epoch().isBefore(held.epoch()))
+                    .isPresent() ->
+                state.instances().keySet().stream()
+                        .filter(id -> id.value().equals(held.holder()))
+                        .findFirst();
+            case LeaderKey.Held _, LeaderKey.Absent _, LeaderKey.Unknown _ -> Optional.empty();
+        };
+    }
+
+    private Assessment confirm(InstanceId holder, LeaderCondition condition) {
+        var node = seen.node(holder);
+        var verdict = new CandidateVerdict(
+                holder,
+                Verdict.CHOSEN,
+                "holds the leader key",
+                node.position(),
+                node.postgres().flatMap(PostgresReport::timeline),
+                Optional.empty());
+        return new Assessment.Promote(
+                holder,
+                "%s has taken the leader key after it was given up, and may have accepted writes".formatted(holder),
+                LeaderEvidence.of(leader, condition, seen, now),
+                List.of(verdict),
+                standbysUnder(holder),
+                basis());
+    }
+
+    /** The current primary stays primary in the next epoch. */
+    Assessment ofPrimary(List<Evidence> evidence, CandidateRanking others, String why) {
+        var verdicts = new ArrayList<>(others.verdicts());
+        var node = seen.node(leader.instance());
+        verdicts.add(new CandidateVerdict(
+                leader.instance(),
+                Verdict.CHOSEN,
+                why,
+                node.position(),
+                Optional.of(leader.timeline()),
+                Optional.of(0L)));
+        return new Assessment.Promote(
+                leader.instance(),
+                "the old leader leads again: " + why,
+                evidence,
+                verdicts,
+                standbysUnder(leader.instance()),
+                basis());
+    }
+
+    /** In its own epoch it may go on; after an abandoned change its agent has accepted a higher one and needs the next. */
+    boolean isInCurrentEpoch() {
+        return leader.epoch().equals(state.epoch());
+    }
+
+    private Optional<StandbySet> standbysUnder(InstanceId next) {
+        return state.isQuorum() ? Optional.of(state.standbysUnder(next)) : Optional.empty();
+    }
+
+    /** In quorum mode whoever leads next does so only if nobody else has meanwhile. */
+    private Optional<Long> basis() {
+        return state.isQuorum() ? seen.key().standbys().map(StoredStandbys::revision) : Optional.empty();
+    }
+}

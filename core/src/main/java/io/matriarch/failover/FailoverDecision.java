@@ -1,0 +1,146 @@
+package io.matriarch.failover;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceTask;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.Restoration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Builds {@link FailoverStarted}, with one method for each cause of a failover. No other class constructs that event, so what a decision
+ * records (epoch, timestamps, synchronous standby set, possible data loss) is defined here. The caller has checked that the failover is allowed.
+ */
+public final class FailoverDecision {
+
+    private final ClusterState state;
+    private final Observations seen;
+    private final Instant now;
+
+    public FailoverDecision(ClusterState state, Observations seen, Instant now) {
+        this.state = state;
+        this.seen = seen;
+        this.now = now;
+    }
+
+    /** The policy has chosen a candidate. {@code state} has to include the suspicion that led to it. */
+    public FailoverStarted automatic(OperationId operation, Assessment.Promote choice) {
+        return LossBound.stated(
+                state,
+                seen,
+                started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty())
+                        .affirmedAt(seen.affirmedAt()));
+    }
+
+    /** Quorum mode: enough standbys have detached from the primary, and {@code candidate} has every acknowledged commit. */
+    public FailoverStarted afterRevocation(
+            LeadershipChange.Revocation change, PledgedStandbys pledged, InstanceId candidate) {
+        var reason = pledged.isEnded(change.standbys())
+                ? "%s has stopped for good, and this one has all that it acknowledged"
+                : "enough standbys have pledged that %s can acknowledge nothing, and this one has all that it did";
+        var choice = new Assessment.Promote(
+                candidate,
+                reason.formatted(change.from()),
+                pledged.evidence(now),
+                pledged.verdicts(candidate),
+                Optional.of(pledged.standbysOf(candidate)),
+                Optional.of(change.recordedAt()));
+        var origin = new Origin(
+                change.operation(),
+                change.epoch(),
+                Optional.of(change.from()),
+                change.failedAt(),
+                change.suspectedAt());
+        return started(origin, choice, Optional.empty())
+                .having(pledged.sharedBy(candidate))
+                .losing(PossibleLoss.NONE);
+    }
+
+    /** An operator has requested a failover. */
+    public FailoverStarted manual(
+            OperationId operation,
+            InstanceId candidate,
+            CandidateRanking ranking,
+            String reason,
+            List<Evidence> evidence) {
+        var choice = new Assessment.Promote(
+                candidate, reason, evidence, ranking.choosing(candidate), standbysUnder(candidate), Optional.empty());
+        return LossBound.stated(
+                state, seen, started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty()));
+    }
+
+    /** A switchover in a standby cluster: no instance accepts writes, so none has to stop first. */
+    public FailoverStarted standbyLeaderSwitchover(
+            OperationId operation, InstanceId candidate, CandidateRanking ranking) {
+        var choice = new Assessment.Promote(
+                candidate,
+                "another shall lead the standby cluster",
+                List.of(new Evidence.OrderedByOperator(false, now)),
+                ranking.choosing(candidate),
+                Optional.empty(),
+                Optional.empty());
+        return started(newEpoch(operation), choice, Optional.empty());
+    }
+
+    /** The restore {@code task} has completed on {@code instance}, which becomes primary with the restored data. */
+    public FailoverStarted afterRestore(InstanceId instance, InstanceTask task) {
+        var restoration = task.restoration().orElseThrow();
+        var choice = new Assessment.Promote(
+                instance,
+                "its data are restored to " + restoration.sentence(),
+                List.of(new Evidence.OrderedByOperator(false, task.startedAt())),
+                List.of(),
+                standbysUnder(instance),
+                Optional.empty());
+        return started(newEpoch(task.operation()), choice, Optional.of(restoration));
+    }
+
+    /** The operation and epoch of a failover, the primary that it replaces, and when that one failed and was first suspected. */
+    private record Origin(
+            OperationId operation, Epoch epoch, Optional<InstanceId> from, Instant failedAt, Instant suspectedAt) {
+
+        Origin after(Optional<Suspicion> suspicion) {
+            return suspicion
+                    .map(known -> new Origin(operation, epoch, from, known.lastWellAt(), known.since()))
+                    .orElse(this);
+        }
+    }
+
+    private Origin newEpoch(OperationId operation) {
+        return new Origin(
+                operation, seen.nextAfter(state.epoch()), state.leader().map(Leadership::instance), now, now);
+    }
+
+    private Optional<StandbySet> standbysUnder(InstanceId next) {
+        return state.isQuorum() ? Optional.of(state.standbysUnder(next)) : Optional.empty();
+    }
+
+    private FailoverStarted started(Origin origin, Assessment.Promote choice, Optional<Restoration> restored) {
+        return new FailoverStarted(
+                origin.operation(),
+                origin.epoch(),
+                origin.from(),
+                choice.candidate(),
+                choice.reason(),
+                origin.failedAt(),
+                origin.suspectedAt(),
+                choice.evidence(),
+                choice.candidates(),
+                choice.standbys(),
+                choice.revokedAt(),
+                restored,
+                Optional.empty(),
+                Optional.empty(),
+                now);
+    }
+}

@@ -1,0 +1,76 @@
+package io.matriarch.failover;
+
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Lsn;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Whether a primary that is to be replaced may still accept writes. */
+final class Fencing {
+
+    private final ClusterState state;
+    private final Leadership leader;
+    private final Observations seen;
+    private final Timings timings;
+    private final Instant now;
+    private final SynchronousStandbys standbys;
+
+    Fencing(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        this.state = state;
+        this.leader = leader;
+        this.seen = seen;
+        this.timings = timings;
+        this.now = now;
+        this.standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+    }
+
+    /** Why it may, although its agent cannot be told to stop it; empty when a failover is safe. */
+    Optional<String> signsOfLife() {
+        var node = seen.node(leader.instance());
+        if (node.fencedAt().isPresent() || state.isStandby()) {
+            return Optional.empty();
+        }
+        if (mayBeVouchedFor(node)) {
+            return Optional.of(
+                    "its standbys may still acknowledge to it and keep it writable: " + standbys.arithmetic());
+        }
+        if (node.isAttached() || !(seen.key() instanceof LeaderKey.Absent)) {
+            return Optional.empty();
+        }
+        if (node.contact() instanceof Contact.Detached gone && gone.hostAnswers()) {
+            return Optional.of("its agent is gone, its host answers, and PostgreSQL is not yet fenced over SSH");
+        }
+        return standbysStillServed().stream().findFirst().map(Evidence::sentence);
+    }
+
+    private boolean mayBeVouchedFor(NodeView node) {
+        var stopped = node.isAttached()
+                && node.postgres().filter(PostgresReport::isStopped).isPresent();
+        return standbys.areRequired() && !stopped && standbys.revocable().isEmpty();
+    }
+
+    /** The standbys that still receive WAL from it. */
+    List<Evidence> standbysStillServed() {
+        var served = new ArrayList<Evidence>();
+        for (var id : state.instances().keySet()) {
+            var node = seen.node(id);
+            if (!id.equals(leader.instance()) && node.isAttached() && hears(node)) {
+                served.add(new Evidence.StandbyReceives(id, node.position().orElse(Lsn.ZERO), now));
+            }
+        }
+        return served;
+    }
+
+    /** Whether a message has come from upstream within the time in which a living leader sends several. */
+    private boolean hears(NodeView node) {
+        return node.reportedAfter(now.minus(timings.standbySilence()))
+                && node.hears(
+                        state.instance(leader.instance()).orElseThrow().spec().address(), timings.standbySilence());
+    }
+}

@@ -1,0 +1,43 @@
+package io.matriarch.failover;
+
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.evidence.Evidence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The observations about the primary that a suspicion or a failover decision quotes in the journal. */
+final class LeaderEvidence {
+
+    private LeaderEvidence() {}
+
+    /** The evidence for a suspicion, as the leader looks now. */
+    static List<Evidence> of(Leadership leader, LeaderCondition condition, Observations seen, Instant now) {
+        var evidence = new ArrayList<Evidence>();
+        switch (condition) {
+            case LeaderCondition.Well w -> {}
+            case LeaderCondition.Working w -> {}
+            case LeaderCondition.Stopped s ->
+                evidence.add(new Evidence.PostgresStopped(leader.instance(), s.endOfWal(), s.seenAt()));
+            case LeaderCondition.Unhealthy u ->
+                evidence.add(new Evidence.PostgresUnhealthy(leader.instance(), u.what(), u.seenAt()));
+            case LeaderCondition.Unreachable u ->
+                evidence.add(new Evidence.AgentUnreachable(leader.instance(), u.silence(), now));
+        }
+        evidence.add(leaderKey(seen, now));
+        seen.node(leader.instance())
+                .fencedAt()
+                .ifPresent(at -> evidence.add(new Evidence.FencedOverSsh(leader.instance(), at)));
+        return evidence;
+    }
+
+    static Evidence leaderKey(Observations seen, Instant now) {
+        return switch (seen.key()) {
+            case LeaderKey.Held held -> new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now);
+            case LeaderKey.Absent absent -> new Evidence.LeaderKeyAbsent(absent.revision(), now);
+            case LeaderKey.Unknown u -> new Evidence.LeaderKeyUnknown(Duration.between(seen.keySince(), now), now);
+        };
+    }
+}

@@ -1,0 +1,142 @@
+package io.matriarch.failover;
+
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The synchronous standby set as etcd records it, which standbys are reachable, and what they report about the primary. */
+final class SynchronousStandbys {
+
+    private final ClusterState state;
+    private final Leadership leader;
+    private final Observations seen;
+    private final Timings timings;
+    private final Instant now;
+
+    SynchronousStandbys(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+        this.state = state;
+        this.leader = leader;
+        this.seen = seen;
+        this.timings = timings;
+        this.now = now;
+    }
+
+    /** Whether each of its commits waits for standbys, as far as etcd knows: then they can vouch for it, however long its lease is over. */
+    boolean areRequired() {
+        return seen.standbysOf(leader.epoch())
+                .filter(stored -> !stored.record().inForce().contains(StandbySet.NONE))
+                .isPresent();
+    }
+
+    /** The one in etcd: the leader's, or that of a candidate which took the key and did not come to lead. That one has the leader's sets, too. */
+    Optional<StoredStandbys> record() {
+        return seen.key().standbys().filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
+    }
+
+    /** Whether enough standbys can be asked to pledge, and one of them may lead; asked in vain, they would only be missed. */
+    Optional<StoredStandbys> revocable() {
+        var reachable = reachable();
+        return record().filter(stored -> stored.record().isRevokedBy(reachable)).filter(_ -> hasHeir(reachable));
+    }
+
+    String arithmetic() {
+        var reachable = reachable();
+        if (!reachable.isEmpty() && !hasHeir(reachable)) {
+            return "no standby in reach that may lead is known to have the leader's WAL";
+        }
+        return record().map(stored -> stored.record().arithmetic(reachable))
+                .orElse(
+                        seen.key() instanceof LeaderKey.Unknown
+                                ? "etcd does not say whose acknowledgements the leader counts"
+                                : "the leader has not begun to wait for standbys, so none is known to have everything");
+    }
+
+    /**
+     * Whether the network separates it from so many of its standbys that it can acknowledge nothing. One alone would have no standby to
+     * acknowledge its own writes, and is as likely to be the one that is cut off.
+     */
+    boolean isDeserted() {
+        var lost = unconnected();
+        return lost.size() > 1
+                && witnesses(true).isEmpty()
+                && record().filter(stored -> stored.record().isRevokedBy(lost)).isPresent();
+    }
+
+    /** The standbys that have streamed from it and now get no connection to it. One that is merely slow gets its handshake answered. */
+    List<InstanceId> unconnected() {
+        return witnesses(false).stream()
+                .filter(this::hasStreamed)
+                .filter(standby -> isProbedAs(HostProbe.Result.NO_ANSWER, standby)
+                        || isProbedAs(HostProbe.Result.REFUSED, standby))
+                .toList();
+    }
+
+    /** The standbys that say they hear the leader, or those that say they do not. */
+    List<InstanceId> witnesses(boolean hearing) {
+        return reachable().stream()
+                .filter(id -> seen.node(id).isRunningStandby())
+                .filter(id -> hears(seen.node(id)) == hearing)
+                .toList();
+    }
+
+    Stream<InstanceId> counted() {
+        return reachable().stream()
+                .filter(id -> seen.node(id).isRunningStandby())
+                .filter(id -> record().stream()
+                        .flatMap(stored -> stored.record().inForce().stream())
+                        .anyMatch(set -> set.standbys().contains(id)));
+    }
+
+    boolean isProbedAs(HostProbe.Result result) {
+        return reachable().stream().anyMatch(standby -> isProbedAs(result, standby));
+    }
+
+    private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
+        return seen.node(standby).probed(address()).filter(result::equals).isPresent();
+    }
+
+    private boolean hasStreamed(InstanceId standby) {
+        return seen.node(standby).hasStreamedFrom(leader);
+    }
+
+    private boolean hasHeir(SortedSet<InstanceId> standbys) {
+        return standbys.stream()
+                .filter(id -> state.instance(id).orElseThrow().spec().mayLead())
+                .anyMatch(id -> record().filter(
+                                stored -> PledgedStandbys.mayBeOfAnotherFork(state, seen, id, stored.record()))
+                        .isEmpty());
+    }
+
+    private SortedSet<InstanceId> reachable() {
+        return state.instances().values().stream()
+                .filter(instance -> instance.task().isEmpty())
+                .map(InstanceState::id)
+                .filter(id -> !id.equals(leader.instance()) && isFresh(seen.node(id)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean isFresh(NodeView node) {
+        return node.isAttached() && node.reportedAfter(now.minus(timings.silence()));
+    }
+
+    private boolean hears(NodeView node) {
+        return node.hears(address(), timings.standbySilence());
+    }
+
+    private NodeAddress address() {
+        return state.instance(leader.instance()).orElseThrow().spec().address();
+    }
+}
