@@ -146,9 +146,9 @@ class CommandLineTest {
         api.clusters.react((cluster, command) -> FakeClusters.refused(new Refusal.AlreadyLeads(TestApi.ONE)));
         var result = matriarch("switchover", "pg-test", "--candidate", "pg-test-1");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).isEqualToIgnoringNewLines("matriarch: pg-test-1 leads already");
+        assertThat(result.err()).isEqualToIgnoringNewLines("matriarch: pg-test-1 is already the leader");
         assertThat(matriarch("list", "pg-none").exitCode()).isEqualTo(1);
-        assertThat(matriarch("list", "pg-none").err()).contains("there is no cluster pg-none");
+        assertThat(matriarch("list", "pg-none").err()).contains("cluster pg-none does not exist");
     }
 
     @Test
@@ -274,10 +274,10 @@ class CommandLineTest {
         var result = matriarch("switchover", "pg-test");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out())
-                .contains("+0.000 s  switchover from pg-test-1 to pg-test-2 begins, epoch 2")
+                .contains("+0.000 s  switchover from pg-test-1 to pg-test-2 started, epoch 2")
                 .contains("        chosen pg-test-2: streams (0 B behind)")
-                .contains("+0.170 s  switchover done: pg-test-2 leads, epoch 2, timeline 2; "
-                        + "stop 0.110 s, promote 0.060 s, in all 0.170 s");
+                .contains(
+                        "+0.170 s  switchover completed: pg-test-2 is the leader, epoch 2, timeline 2; stop 0.110 s, promote 0.060 s, total 0.170 s");
     }
 
     @Test
@@ -321,16 +321,15 @@ class CommandLineTest {
         api.clusters.react((cluster, command) -> api.clusters.accepted(cluster, null, new ClusterPaused(START)));
         var result = matriarch("pause", "pg-test");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).contains("failovers are paused");
+        assertThat(result.out()).contains("automatic failover paused");
     }
 
     @Test
     void showsEventsAsSentencesOrAsJson() throws Exception {
         var text = matriarch("events", "pg-test", "--from", "2").out().lines().toList();
         assertThat(text).hasSize(4);
-        assertThat(text.getFirst())
-                .isEqualTo("2026-01-01T00:00:00Z     2  pg-test-1 is declared on 10.0.0.1, as primary");
-        assertThat(text.getLast()).contains("pg-test-1 leads: epoch 1, timeline 1");
+        assertThat(text.getFirst()).isEqualTo("2026-01-01T00:00:00Z     2  pg-test-1 added on 10.0.0.1 as primary");
+        assertThat(text.getLast()).contains("pg-test-1 is the leader, epoch 1, timeline 1");
         var json =
                 matriarch("events", "pg-test", "--output", "json").out().lines().toList();
         assertThat(json).hasSize(5);
@@ -385,7 +384,7 @@ class CommandLineTest {
                 new ClusterName("pg-new"),
                 new RolloutAbandoned(OPERATION, "work_mem = 'a lot' is refused", START.plusSeconds(1))));
         var result = matriarch("apply", inventory().toString());
-        assertThat(result.out()).contains("other parameters are brought to all instances: work_mem");
+        assertThat(result.out()).contains("applying parameter changes to all instances: work_mem");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("work_mem = 'a lot' is refused");
     }

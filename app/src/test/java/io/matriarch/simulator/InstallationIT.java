@@ -123,7 +123,7 @@ final class InstallationIT {
         Files.writeString(inventory, other);
         var applied = demo.run("apply", inventory.toString());
         assertThat(applied.exit()).as(applied.out()).isZero();
-        assertThat(applied.out()).contains("restarted for that: pg-demo-1, pg-demo-2, pg-demo-3");
+        assertThat(applied.out()).contains("restarted: pg-demo-1, pg-demo-2, pg-demo-3");
         // One that hears of an error says so and is gone; when all are, the program ends.
         var areThere = clients.isAlive();
         clients.toHandle().destroy();
@@ -167,7 +167,7 @@ final class InstallationIT {
         assertThat(applied.exit()).as(applied.out()).isZero();
         assertThat(applied.out())
                 .contains("on " + one + " only, change pg_parameters.shared_buffers")
-                .containsPattern("restarted for that: " + one + "\\s");
+                .containsPattern("restarted: " + one + "\\s");
         eventually(() -> settings(host).equals("80MB 5MB 123"));
         assertThat(settings(other)).isEqualTo(usual);
         eventually(() -> psql("SELECT 1", "host=" + host + " port=" + port).contains("pg_hba.conf rejects"));

@@ -91,7 +91,7 @@ final class ChangeProgress {
     private Reaction onRevocation(LeadershipChange.Revocation change) {
         var recorded = seen.key().standbys();
         if (recorded.filter(stored -> stored.revision() != change.recordedAt()).isPresent()) {
-            return giveUp(change, "etcd has another record of the standbys meanwhile");
+            return giveUp(change, "the synchronous standby set in etcd has changed");
         }
         var pledged = new PledgedStandbys(state, change.from(), seen, change.epoch());
         var best = pledged.best(change.standbys());
@@ -99,7 +99,8 @@ final class ChangeProgress {
             return Reaction.of(new FailoverDecision(state, seen, now).afterRevocation(change, pledged, best.get()));
         }
         if (pledged.isEnded(change.standbys()) && pledged.areAllThatAnswer()) {
-            return giveUp(change, "%s is back, and none of the others may lead".formatted(change.from()));
+            return giveUp(
+                    change, "%s is reachable again and no standby is eligible for promotion".formatted(change.from()));
         }
         var since = later(change.startedAt(), seen.startedAt());
         return now.isBefore(since.plus(timings.promotion()))
@@ -200,10 +201,10 @@ final class ChangeProgress {
         }
         var back = replaced(change).filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader, change));
         return revocationOverrun(change)
-                .or(() -> back.map("%s accepts writes again, and has not heard of it"::formatted))
+                .or(() -> back.map("%s accepts writes again and has not received the new epoch"::formatted))
                 .or(() -> replaced(change)
                         .filter(leader -> hasLedOn(leader, change))
-                        .map("%s has started again meanwhile, and has perhaps accepted writes"::formatted))
+                        .map("%s has restarted in the meantime and may have accepted writes"::formatted))
                 .or(() -> found(change).outrun())
                 .or(() -> failureOf(change, begunAt(change)))
                 .map(why ->
@@ -222,7 +223,7 @@ final class ChangeProgress {
                 .filter(_ -> !seen.isHeldBy(change.to()))
                 .flatMap(basis -> seen.key().standbys().filter(stored -> stored.revision() != basis))
                 .filter(stored -> !stored.record().epoch().equals(change.epoch()))
-                .map(_ -> "etcd has another record of the standbys than the pledges were counted against");
+                .map(_ -> "the synchronous standby set in etcd changed after the standbys were detached");
     }
 
     private Reaction onSwitchover(LeadershipChange.Switchover change) {
@@ -239,18 +240,20 @@ final class ChangeProgress {
             case LeaderCondition.Stopped _, LeaderCondition.Unhealthy _, LeaderCondition.Unreachable _ -> false;
         };
         if (!isWell) {
-            return abandon(change, "the leader is not well any more");
+            return abandon(change, "the primary is no longer healthy");
         }
         var checkpoint = seen.node(change.from()).word().flatMap(word -> word.outcomeOf(change.operation()));
         if (checkpoint.isEmpty()) {
             var patience = later(change.startedAt(), seen.startedAt()).plus(CHECKPOINT);
             return now.isBefore(patience)
                     ? Reaction.none()
-                    : abandon(change, "the leader wrote no checkpoint within %d s".formatted(CHECKPOINT.toSeconds()));
+                    : abandon(
+                            change,
+                            "the primary did not complete a checkpoint within %d s".formatted(CHECKPOINT.toSeconds()));
         }
         var failure = checkpoint.get().failure();
         if (failure.isPresent()) {
-            return abandon(change, "the leader wrote no checkpoint: " + failure.get());
+            return abandon(change, "the checkpoint on the primary failed: " + failure.get());
         }
         if (Streaming.isConfirmed(state, seen, change.to())) {
             return Reaction.of(new SwitchoverPrepared(change.operation(), change.from(), now));
@@ -258,7 +261,7 @@ final class ChangeProgress {
         // One that connects anew, as after a change of the durability mode, is back in a moment. Waiting for it costs
         // no write.
         return MembershipProgress.isOutOfTouch(state, seen, seen.node(change.to()), timings, now)
-                ? abandon(change, change.to() + " does not stream from the leader any more")
+                ? abandon(change, change.to() + " no longer streams from the primary")
                 : Reaction.none();
     }
 
@@ -280,18 +283,18 @@ final class ChangeProgress {
         }
         if (seen.key() instanceof LeaderKey.Absent) {
             if (!node.isAttached()) {
-                return abandon(change, "the leader was lost before it had handed over");
+                return abandon(change, "the primary became unreachable before its demotion completed");
             }
             // One that has ended says so at once when it gives the key back.
             if (!now.isBefore(seen.keySince().plus(timings.silence().multipliedBy(2)))) {
-                return abandon(change, "the leader's lease is over, and its PostgreSQL has not ended");
+                return abandon(change, "the primary's lease has expired and its PostgreSQL has not exited");
             }
         }
         return now.isBefore(later(since, seen.startedAt()).plus(timings.demotion()))
                 ? Reaction.none()
                 : abandon(
                         change,
-                        "the leader did not stop within %d s"
+                        "the primary did not shut down within %d s"
                                 .formatted(timings.demotion().toSeconds()));
     }
 
@@ -335,7 +338,7 @@ final class ChangeProgress {
     }
 
     private Reaction abandonParted(LeadershipChange.Switchover change) {
-        return abandon(change, change.to() + " writes a timeline of its own: somebody else has promoted it");
+        return abandon(change, change.to() + " is on a timeline of its own: it was promoted outside Matriarch");
     }
 
     private Reaction abandon(LeadershipChange.Switchover change, String why) {
@@ -396,7 +399,7 @@ final class ChangeProgress {
         var other = overtaking(change);
         if (other.isPresent()) {
             return Optional.of(
-                    "%s, which was given up before, has taken the leader key after all".formatted(other.get()));
+                    "%s, the candidate of an aborted failover, has acquired the leader key".formatted(other.get()));
         }
         var candidate = change.subject();
         var node = seen.node(candidate);
@@ -415,7 +418,7 @@ final class ChangeProgress {
             return Optional.empty();
         }
         return Optional.of(
-                "%s did not lead within %d s: %s".formatted(candidate, patience.toSeconds(), obstacle(node)));
+                "%s did not become leader within %d s: %s".formatted(candidate, patience.toSeconds(), obstacle(node)));
     }
 
     /** It may hear only now that it shall lead, however long ago that was decided. */
@@ -462,7 +465,7 @@ final class ChangeProgress {
 
     private static String obstacle(NodeView node) {
         return node.isAttached()
-                ? node.report().flatMap(AgentReport::obstacle).orElse("its agent names no obstacle")
+                ? node.report().flatMap(AgentReport::obstacle).orElse("its agent reports no error")
                 : "its agent is unreachable";
     }
 

@@ -155,7 +155,7 @@ public final class ClusterDecider {
                 && !state.isStandby()
                 && (state.leader().isPresent() || state.change().isPresent())) {
             contradictions.add(
-                    "%s has data of its own, so it cannot become a standby of %s: remove it and build it anew"
+                    "%s already has its own data, so it cannot become a standby cluster of %s; remove the cluster and create it again"
                             .formatted(
                                     state.name(), settings.inside().upstream().get()));
         }
@@ -187,8 +187,8 @@ public final class ClusterDecider {
         if (state.leader().isEmpty() || (changed.isEmpty() && !isAnythingLeftToRollOut())) {
             return Optional.empty();
         }
-        underWay.ifPresent(before ->
-                events.add(new RolloutAbandoned(before, "other parameters have been declared meanwhile", now)));
+        underWay.ifPresent(
+                before -> events.add(new RolloutAbandoned(before, "superseded by a newer parameter change", now)));
         var operation = ids.next();
         events.add(new RolloutStarted(operation, changed, now));
         return Optional.of(operation);
@@ -204,12 +204,13 @@ public final class ClusterDecider {
 
     private Optional<String> contradiction(InstanceState known, InstanceSpec declared) {
         if (!known.spec().address().equals(declared.address())) {
-            return Optional.of("%s runs on %s and is declared on %s; remove it and add it again"
+            return Optional.of("%s runs on %s but the inventory declares it on %s; remove it and add it again"
                     .formatted(declared.id(), known.spec().address(), declared.address()));
         }
         return state.isLedBy(declared.id()) && !declared.role().mayLead()
-                ? Optional.of("%s leads, and is declared %s, which never does; switch over first"
-                        .formatted(declared.id(), declared.role()))
+                ? Optional.of(
+                        "%s is the leader and cannot be declared %s, a role that is never promoted; switch over first"
+                                .formatted(declared.id(), declared.role()))
                 : Optional.empty();
     }
 
@@ -291,7 +292,7 @@ public final class ClusterDecider {
         var operation = ids.next();
         var events = new ArrayList<ClusterEvent>();
         superseded.ifPresent(
-                t -> events.add(new InstanceTaskFailed(t.operation(), id, "it gives way to a " + kind.word(), now)));
+                t -> events.add(new InstanceTaskFailed(t.operation(), id, "superseded by a " + kind.word(), now)));
         events.add(started.apply(operation));
         return new Decision.Accepted(Optional.of(operation), events);
     }
@@ -300,7 +301,7 @@ public final class ClusterDecider {
         if (state.isStandby()) {
             return refused(new Refusal.NotReady(
                     state.name(),
-                    "it is a standby of %s, which is what is backed up"
+                    "it is a standby cluster of %s; take backups on the upstream"
                             .formatted(state.upstream().get())));
         }
         if (state.settings().around().backups().isEmpty()) {
@@ -320,7 +321,7 @@ public final class ClusterDecider {
         if (state.isStandby()) {
             return refused(new Refusal.NotReady(
                     state.name(),
-                    "it is a standby of %s, and has the data of that one"
+                    "it is a standby cluster of %s; restore the upstream instead"
                             .formatted(state.upstream().get())));
         }
         if (state.settings().around().backups().isEmpty()) {
@@ -334,7 +335,8 @@ public final class ClusterDecider {
         var role = state.instance(id).map(instance -> instance.spec().role());
         if (role.isPresent() && !role.get().mayLead()) {
             return refused(new Refusal.NoCandidate(
-                    List.of("%s is declared %s, and whoever restores leads afterwards".formatted(id, role.get()))));
+                    List.of("%s is declared %s, and the instance that runs a restore must be eligible for promotion"
+                            .formatted(id, role.get()))));
         }
         return startTask(
                 id,
@@ -360,7 +362,7 @@ public final class ClusterDecider {
 
     private Refusal busy() {
         var change = state.change().orElseThrow();
-        return new Refusal.Busy("a change of leader to %s".formatted(change.subject()), change.operation());
+        return new Refusal.Busy("a leader change to %s".formatted(change.subject()), change.operation());
     }
 
     private Decision switchover(ClusterCommand.Switchover command) {
@@ -372,7 +374,7 @@ public final class ClusterDecider {
         if (!isWell(leader)) {
             return refused(new Refusal.NotReady(
                     state.name(),
-                    "its leader %s is not well; a failover needs no help of it".formatted(leader.instance())));
+                    "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
         }
         var ranking = rank(leader, SWITCHOVER_LAG_BYTES, true);
         var chosen = choose(ranking, command.candidate());
@@ -414,7 +416,7 @@ public final class ClusterDecider {
         }
         if (seen.key() instanceof LeaderKey.Unknown(var why)) {
             return Optional.of(new Refusal.NotReady(
-                    state.name(), "etcd does not answer, so nobody could take the leader key: " + why));
+                    state.name(), "etcd is unreachable, so no instance can acquire the leader key: " + why));
         }
         return candidate.filter(state::isLedBy).map(Refusal.AlreadyLeads::new);
     }
@@ -466,7 +468,7 @@ public final class ClusterDecider {
         if (command.candidate().isPresent() || standbys.isEmpty()) {
             return refused(new Refusal.NoCandidate(List.of(
                     command.candidate().isPresent()
-                            ? "with pg_rpo 0 the most advanced standby leads; a switchover goes to whom you choose"
+                            ? "with pg_rpo 0 a failover always promotes the most advanced standby; use `matriarch switchover` to choose the candidate"
                             : FailoverPolicy.pledgeArithmetic(state, leader, seen, now))));
         }
         var operation = ids.next();
@@ -486,7 +488,7 @@ public final class ClusterDecider {
     }
 
     private static String reasonOf(ClusterCommand.Failover command) {
-        return command.force() ? "an operator forced a failover" : "an operator ordered a failover";
+        return command.force() ? "an operator forced a failover" : "an operator requested a failover";
     }
 
     private List<Evidence> evidenceOf(Leadership leader, ClusterCommand.Failover command) {

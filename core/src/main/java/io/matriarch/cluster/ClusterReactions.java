@@ -200,7 +200,7 @@ public final class ClusterReactions {
         return state.suspicion()
                 .map(this::recovery)
                 .or(() -> timeline.filter(_ -> !state.isStandby())
-                        .map("it writes timeline %s, and nobody had heard of its promotion"::formatted))
+                        .map("it is primary on timeline %s; its promotion had not been recorded"::formatted))
                 .map(why -> new LeaderRecovered(leader.epoch(), leader.instance(), why, timeline, now));
     }
 
@@ -221,7 +221,7 @@ public final class ClusterReactions {
     }
 
     private String recovery(Suspicion suspicion) {
-        return "well again after %d ms%s"
+        return "recovered after %d ms%s"
                 .formatted(
                         Duration.between(suspicion.lastWellAt(), now).toMillis(),
                         suspicion.restartOrdered() ? ", restarted in place" : "");
@@ -276,7 +276,7 @@ public final class ClusterReactions {
                 .ifPresent(task -> events.add(new InstanceTaskFailed(
                         task.operation(),
                         leader.instance(),
-                        "PostgreSQL ended meanwhile, and is restarted because of that",
+                        "PostgreSQL exited during the task and is being restarted",
                         now)));
         events.add(new LeaderRestartOrdered(
                 ids.next(),

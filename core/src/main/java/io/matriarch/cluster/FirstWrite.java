@@ -52,7 +52,7 @@ final class FirstWrite {
                         failover.operation(),
                         failover.epoch(),
                         failover.subject(),
-                        "it was promoted, and the next change of leader begins before an acknowledged write was reported",
+                        "it was promoted, but the next leader change started before an acknowledged write was reported",
                         now))
                 .map(end -> Stream.concat(Stream.of(end), events.stream()).toList())
                 .orElse(events);

@@ -75,7 +75,7 @@ record FoundFailover(
      */
     Optional<String> outrun() {
         return ahead().filter(rival -> isHeardLongEnough() || isHeardSince(rival))
-                .map(id -> "%s has more WAL by now than %s, which was chosen before".formatted(id, change.to()));
+                .map(id -> "%s now has more WAL than the chosen candidate %s".formatted(id, change.to()));
     }
 
     private boolean isHeardSince(InstanceId rival) {

@@ -6,6 +6,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +28,8 @@ final class HealthProgress {
             seen.node(instance.id())
                     .word()
                     .filter(report -> hasLasted(seen.node(instance.id()), wait(state, report), now))
+                    .filter(report -> !isRecorded(report, instance))
                     .map(HealthProgress::ailment)
-                    .filter(ailment -> !ailment.equals(instance.ailment()))
                     .ifPresent(ailment -> events.add(new InstanceHealthChanged(instance.id(), ailment, now)));
         }
         return events;
@@ -59,6 +60,12 @@ final class HealthProgress {
                 .healthAt()
                 .filter(since -> now.isBefore(since.plus(time)))
                 .isEmpty();
+    }
+
+    private static boolean isRecorded(AgentReport report, InstanceState instance) {
+        return report.ailment()
+                .map(ailment -> instance.ailment().filter(ailment::isRecordedAs).isPresent())
+                .orElseGet(instance.ailment()::isEmpty);
     }
 
     private static Optional<String> ailment(AgentReport report) {

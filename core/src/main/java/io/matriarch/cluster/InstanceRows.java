@@ -71,7 +71,7 @@ final class InstanceRows {
                 leads ? Optional.of(0L) : lag(state, seen, node),
                 node.report().map(AgentReport::accepted).orElse(Epoch.NONE),
                 Optional.of(Stream.of(
-                                        state.paused() && leads ? "paused: no failover is decided" : "",
+                                        state.paused() && leads ? "paused: automatic failover is suspended" : "",
                                         note(node).orElseGet(() -> calling(state, instance)))
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
@@ -87,10 +87,10 @@ final class InstanceRows {
         var words = new ArrayList<String>();
         state.upstream()
                 .filter(_ -> state.isLedBy(instance.id()))
-                .map("follows %s"::formatted)
+                .map("upstream %s"::formatted)
                 .ifPresent(words::add);
         Streaming.delay(state, instance)
-                .map(late -> "applies WAL %s late".formatted(InstanceTags.words(late)))
+                .map(late -> "delayed replica: replays WAL after %s".formatted(InstanceTags.words(late)))
                 .ifPresent(words::add);
         return String.join(", ", words);
     }
@@ -170,7 +170,7 @@ final class InstanceRows {
         node.report()
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::goesOnFrom)
-                .map("WAL before %s was never archived and is gone: a new backup is needed"::formatted)
+                .map("WAL before %s was removed without being archived: take a new backup"::formatted)
                 .ifPresent(troubles::add);
         node.postgres()
                 .flatMap(PostgresReport::parameters)

@@ -38,7 +38,7 @@ final class MembershipProgress {
             return instance.membership() == Membership.JOINED
                     ? Optional.empty()
                     : Optional.of(new InstanceJoined(
-                            instance.id(), state.leader().orElseThrow().timeline(), "streams from the leader", now));
+                            instance.id(), state.leader().orElseThrow().timeline(), "streaming from the leader", now));
         }
         return instance.membership() == Membership.JOINED
                         && !Streaming.isCatchingUpLate(state, seen, instance)
@@ -83,7 +83,7 @@ final class MembershipProgress {
         return node.report()
                 .flatMap(report -> report.obstacle())
                 .orElseGet(() -> node.isRunningStandby()
-                        ? "PostgreSQL runs and does not stream from the leader"
-                        : "PostgreSQL does not run");
+                        ? "PostgreSQL is running but not streaming from the leader"
+                        : "PostgreSQL is not running");
     }
 }

@@ -18,7 +18,7 @@ final class Pausing {
         var handsOff = command.handsOff().filter(on -> on);
         if (handsOff.isPresent() ? state.handsOff().isPresent() : state.paused()) {
             return new Decision.Refused(
-                    new Refusal.NothingToDo("cluster %s is paused already".formatted(state.name())));
+                    new Refusal.NothingToDo("cluster %s is already paused".formatted(state.name())));
         }
         return handsOff.flatMap(_ -> underWay(state))
                 .<Decision>map(Decision.Refused::new)
@@ -32,7 +32,7 @@ final class Pausing {
                         .map(task -> new Refusal.Busy(
                                 "%s of %s".formatted(task.kind().word(), instance.id()), task.operation())));
         var change = state.change().stream()
-                .map(one -> new Refusal.Busy("a change of leader to " + one.subject(), one.operation()));
+                .map(one -> new Refusal.Busy("a leader change to " + one.subject(), one.operation()));
         var rollout = state.rollout().stream().map(one -> new Refusal.Busy("a parameter rollout", one.operation()));
         return Stream.of(change, rollout, tasks)
                 .<Refusal>flatMap(busy -> busy)

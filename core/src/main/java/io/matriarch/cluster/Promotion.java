@@ -32,7 +32,7 @@ final class Promotion {
                         seen.nextAfter(state.epoch()),
                         leader.instance(),
                         state.upstream().orElseThrow(),
-                        "pg_upstream is not declared any more",
+                        "pg_upstream was removed from the inventory",
                         now));
     }
 }

@@ -62,8 +62,7 @@ final class Relief {
 
     private static List<ClusterEvent> handover(
             ClusterState state, Optional<InstanceId> to, Observations seen, Instant now, IdGenerator ids) {
-        var why = "hardly any room is left on the disk of "
-                + state.leader().orElseThrow().instance();
+        var why = "the disk is almost full on " + state.leader().orElseThrow().instance();
         return switch (OwnAccord.decide(state, new ClusterCommand.Switchover(to), why, seen, now, ids)) {
             case Decision.Accepted accepted -> accepted.events();
             case Decision.Refused _ -> List.of();

@@ -44,7 +44,7 @@ final class RestoreProgress {
         return state.leader()
                 .filter(leader -> leader.since().isAfter(task.startedAt()))
                 .map(leader ->
-                        "%s has come to lead meanwhile, on a timeline that the restored data do not know; restore again"
+                        "%s became primary during the restore, on a timeline that the restored data does not include; run the restore again"
                                 .formatted(leader.instance()));
     }
 

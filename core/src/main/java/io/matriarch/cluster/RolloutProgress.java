@@ -95,7 +95,7 @@ final class RolloutProgress {
                                 .filter(parameters -> parameters.isOf(state.settingsOf(instance.id())))
                                 .stream()
                                 .flatMap(parameters -> parameters.refused().entrySet().stream())
-                                .map(refused -> "%s = '%s' is refused by PostgreSQL of %s: %s"
+                                .map(refused -> "%s = '%s' was rejected by PostgreSQL on %s: %s"
                                         .formatted(
                                                 refused.getKey(),
                                                 state.settingsOf(instance.id())
@@ -115,14 +115,14 @@ final class RolloutProgress {
     private Optional<String> missing(InstanceState instance) {
         var id = instance.id();
         if (rollout.turns().containsKey(id) && !isBack(instance)) {
-            return Optional.of("%s has not come back from its restart: %s".formatted(id, describe(id)));
+            return Optional.of("%s has not recovered from its restart: %s".formatted(id, describe(id)));
         }
         var isUpToDate = parameters(id)
                 .filter(parameters -> parameters.isOf(state.settingsOf(id)))
                 .isPresent();
         return instance.membership() != Membership.JOINED || isUpToDate
                 ? Optional.empty()
-                : Optional.of("%s has not read the declared parameters".formatted(id));
+                : Optional.of("%s has not reloaded the declared parameters".formatted(id));
     }
 
     private boolean isBack(InstanceState instance) {
@@ -139,7 +139,7 @@ final class RolloutProgress {
         return node.report()
                 .flatMap(report -> report.obstacle())
                 .or(() -> node.postgres().flatMap(PostgresReport::failure))
-                .orElseGet(() -> node.isRunningStandby() ? "it does not stream" : "PostgreSQL does not run");
+                .orElseGet(() -> node.isRunningStandby() ? "it is not streaming" : "PostgreSQL is not running");
     }
 
     private Optional<List<ClusterEvent>> nextStandby() {
@@ -153,7 +153,7 @@ final class RolloutProgress {
                 .findFirst()
                 .map(instance -> isEnoughWithout(instance.id())
                         ? restart(instance.id())
-                        : await("too few others stream for %s to be restarted".formatted(instance.id())));
+                        : await("too few other standbys are streaming to restart %s".formatted(instance.id())));
     }
 
     /** So that somebody could take over, and so that in quorum mode writes do not wait; the only standby has to go all the same. */
@@ -191,11 +191,11 @@ final class RolloutProgress {
         if (successors.isEmpty()) {
             return Optional.of(
                     seen.key() instanceof LeaderKey.Unknown(var why)
-                            ? await("etcd does not answer, so %s could not lead again: %s"
+                            ? await("etcd is unreachable, so %s could not reacquire the leader key after a restart: %s"
                                     .formatted(leader.instance(), why))
                             : restart(leader.instance()));
         }
-        var reason = "%s counts on %s only after a restart, and nobody else waits for one"
+        var reason = "%s requires a restart of %s, the last instance with a pending restart"
                 .formatted(waiting(), leader.instance());
         var best = carriedOut(new ClusterCommand.Switchover(Optional.empty()), reason);
         return Optional.of(
@@ -211,12 +211,12 @@ final class RolloutProgress {
     private List<ClusterEvent> restart(InstanceId id) {
         var turn = Optional.ofNullable(rollout.turns().get(id));
         if (turn.filter(before -> before.times() >= MOST_TURNS).isPresent()) {
-            return giveUp("%s was restarted and still waits for it".formatted(id));
+            return giveUp("%s still has a pending restart after it was restarted".formatted(id));
         }
         var names = parameters(id)
                 .map(mine -> String.join(", ", mine.waits() ? mine.pending().keySet() : mine.held()))
                 .orElse("");
-        return carriedOut(new ClusterCommand.Restart(id), "the declared %s counts after that".formatted(names));
+        return carriedOut(new ClusterCommand.Restart(id), "the change of %s requires a restart".formatted(names));
     }
 
     private String waiting() {
@@ -237,7 +237,7 @@ final class RolloutProgress {
         var since = rollout.lastStepAt().isAfter(seen.startedAt()) ? rollout.lastStepAt() : seen.startedAt();
         return now.isBefore(since.plus(PATIENCE))
                 ? List.of()
-                : giveUp("%s, after %d minutes".formatted(what, PATIENCE.toMinutes()));
+                : giveUp("%s (timed out after %d minutes)".formatted(what, PATIENCE.toMinutes()));
     }
 
     private List<ClusterEvent> giveUp(String why) {

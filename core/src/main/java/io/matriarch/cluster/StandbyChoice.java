@@ -75,8 +75,8 @@ final class StandbyChoice {
         var gone = new TreeSet<>(before);
         gone.removeAll(after);
         var words = new java.util.ArrayList<String>();
-        come.forEach(id -> words.add(id + " streams"));
-        gone.forEach(id -> words.add(id + " does not stream any more"));
+        come.forEach(id -> words.add(id + " is streaming"));
+        gone.forEach(id -> words.add(id + " stopped streaming"));
         return String.join(", ", words);
     }
 }

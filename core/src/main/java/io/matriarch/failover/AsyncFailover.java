@@ -55,16 +55,16 @@ final class AsyncFailover implements FailoverRule {
         if (WithoutEtcd.isEverybody(state, leader, seen)) {
             return tried || lost
                     ? waitForEtcd(evidence)
-                    : restart("etcd does not answer, so nobody else could lead", evidence);
+                    : restart("etcd is unreachable, so no standby can be promoted", evidence);
         }
         if (lost) {
             return promoteBest(
                     evidence,
                     stopped.seenAt(),
-                    "the leader has no data of this cluster any more, so there is nothing to start");
+                    "the primary's data directory is missing or belongs to another cluster");
         }
         if (tried || (stopped.endOfWal().isEmpty() && !confirmation.isInCurrentEpoch())) {
-            return promoteBest(evidence, stopped.seenAt(), "PostgreSQL of the leader stopped and did not come back");
+            return promoteBest(evidence, stopped.seenAt(), "PostgreSQL on the primary stopped and did not restart");
         }
         var end = stopped.endOfWal();
         var complete = rank(stopped.seenAt(), end.orElse(lastKnownEnd()), 0, end.isPresent());
@@ -73,23 +73,21 @@ final class AsyncFailover implements FailoverRule {
             return promote(
                     complete,
                     best.get(),
-                    "PostgreSQL of the leader stopped, and %s has all of its WAL"
+                    "PostgreSQL on the primary stopped, and %s has all of its WAL"
                             .formatted(best.get().instance()),
                     evidence);
         }
         if (isWorthWaitingForStandbys(stopped) || isWorthHearingAll()) {
             return wait(
                     ASKING,
-                    "PostgreSQL of the leader stopped; the standbys are asked how much of its WAL they have",
+                    "PostgreSQL on the primary stopped; waiting for the standbys to report their WAL positions",
                     evidence,
                     Need.FRESH_REPORTS);
         }
         if (!confirmation.isInCurrentEpoch()) {
-            return confirmation.ofPrimary(
-                    evidence, complete, "its own disk has more WAL than any standby that could be tried");
+            return confirmation.ofPrimary(evidence, complete, "it has more WAL than any eligible standby");
         }
-        return new Assessment.RestartLeader(
-                "no standby has all of its WAL, so it is restarted where it is", evidence, complete.verdicts());
+        return new Assessment.RestartLeader("no standby has all of its WAL", evidence, complete.verdicts());
     }
 
     /** A leader that does not reach etcd may not get the key. An orchestrator that has just begun hears first whether another has all its WAL. */
@@ -101,11 +99,12 @@ final class AsyncFailover implements FailoverRule {
     }
 
     private static Assessment restart(String why, List<Evidence> evidence) {
-        return new Assessment.RestartLeader(why + ": it is restarted where it is", evidence, List.of());
+        return new Assessment.RestartLeader(why, evidence, List.of());
     }
 
     private static Assessment waitForEtcd(List<Evidence> evidence) {
-        return wait("etcd-unreachable", "etcd does not answer, so nobody else could lead", evidence, Need.LEADER_KEY);
+        return wait(
+                "etcd-unreachable", "etcd is unreachable, so no standby can be promoted", evidence, Need.LEADER_KEY);
     }
 
     /** Its disk was replaced, say, or is not mounted, or another cluster's is. */
@@ -152,7 +151,7 @@ final class AsyncFailover implements FailoverRule {
                 "leader-unhealthy",
                 unhealthy.mayBeSlowness()
                         ? WalProgress.reasonToWait(unhealthy.what(), timings)
-                        : "the leader's agent is there: %s; it stops PostgreSQL itself when its lease runs out"
+                        : "the primary's agent is reachable and reports: %s; it will stop PostgreSQL if its lease expires"
                                 .formatted(unhealthy.what()),
                 evidence(unhealthy),
                 Need.LEADER_KEY);
@@ -160,14 +159,15 @@ final class AsyncFailover implements FailoverRule {
 
     /** Why the leader is waited for no longer. A restart takes its time, and a full disk is waited for until a greedy query has ended. */
     private Optional<String> overdue(LeaderCondition.Unhealthy unhealthy) {
-        var unpromoted = Optional.of("the leader could not be promoted").filter(_ -> hasFailedToBePromoted());
+        var unpromoted = Optional.of("promotion of the leader failed").filter(_ -> hasFailedToBePromoted());
         return switch (unhealthy.trouble()) {
             case COMMITS_HANG, DESERTED -> hung();
             case SILENT -> unpromoted.or(this::hung);
             case NO_ROOM -> unhealthyFor(timings.silence());
             case ENDING ->
                 isLeaseLongOver()
-                        ? Optional.of("the leader's lease is over, and its PostgreSQL was killed and has not ended yet")
+                        ? Optional.of(
+                                "the primary's lease has expired; its PostgreSQL was killed but has not exited yet")
                         : unhealthyFor(timings.restart());
             case ON_ITS_WAY -> unpromoted.or(() -> unhealthyFor(timings.restart()));
         };
@@ -187,7 +187,7 @@ final class AsyncFailover implements FailoverRule {
         var since = attached.isAfter(suspected) ? attached : suspected;
         return now.isBefore(since.plus(patience))
                 ? Optional.empty()
-                : Optional.of("the leader's agent is there and PostgreSQL did not become well in %d s"
+                : Optional.of("the primary's agent is reachable, but PostgreSQL did not become healthy within %d s"
                         .formatted(patience.toSeconds()));
     }
 
@@ -214,17 +214,13 @@ final class AsyncFailover implements FailoverRule {
         var evidence = evidence(gone);
         return switch (seen.key()) {
             case LeaderKey.Unknown u ->
-                wait(
-                        "etcd-unreachable",
-                        "etcd does not say who holds the leader key: " + u.why(),
-                        evidence,
-                        Need.LEADER_KEY);
+                wait("etcd-unreachable", "cannot read the leader key from etcd: " + u.why(), evidence, Need.LEADER_KEY);
             // Another could take the key only when the leader's lease was over.
             case LeaderKey.Held _ when confirmation.successor().isPresent() -> whenLeaseIsOver(gone, evidence);
             case LeaderKey.Held held ->
                 wait(
                         "lease-held",
-                        "the leader key is still held by %s; its agent keeps PostgreSQL writable until it runs out"
+                        "the leader key is still held by %s, which may accept writes until its lease expires"
                                 .formatted(held.holder()),
                         evidence,
                         Need.LEADER_KEY);
@@ -238,7 +234,7 @@ final class AsyncFailover implements FailoverRule {
             return promoteBest(
                     evidence,
                     seen.keySince(),
-                    "the lease of the standby cluster's leader has run out; it accepted no writes, so it need not be fenced");
+                    "the standby leader's lease has expired; it accepts no writes, so no fencing is needed");
         }
         var node = seen.node(leader.instance());
         var fencedAt = node.fencedAt();
@@ -248,7 +244,7 @@ final class AsyncFailover implements FailoverRule {
         if (gone.hostAnswers() && !fenced && !starting) {
             return wait(
                     "fencing",
-                    "the lease is over and the host answers, its agent does not: PostgreSQL is being killed over SSH",
+                    "the lease has expired and the host is reachable but its agent is not: fencing PostgreSQL over SSH",
                     evidence,
                     Need.FENCE);
         }
@@ -257,7 +253,7 @@ final class AsyncFailover implements FailoverRule {
             if (!alive.isEmpty()) {
                 return wait(
                         "standby-still-receives",
-                        "the lease is over, yet a standby still receives WAL: the old leader may live",
+                        "the lease has expired, but a standby still receives WAL: the old primary may be running",
                         joined(evidence, alive),
                         Need.FRESH_REPORTS);
             }
@@ -265,13 +261,13 @@ final class AsyncFailover implements FailoverRule {
         if (WithoutEtcd.isAnybodyBound(state, leader, seen)) {
             return wait(
                     "promised",
-                    "the standbys have promised the old leader to take no leader key yet: it may go on without etcd",
+                    "the standbys' failsafe acknowledgements have not expired: the old primary may still accept writes without etcd",
                     evidence,
                     Need.FRESH_REPORTS);
         }
         // Where its agent did not end PostgreSQL, that wrote on until it was killed.
         var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
-        return promoteBest(evidence, silentSince, "the leader's lease has run out and nothing is heard from it");
+        return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
     }
 
     /** The most advanced that is near enough; so all standbys that can be asked are heard first, for a bounded time. */
@@ -281,7 +277,7 @@ final class AsyncFailover implements FailoverRule {
         if (mayWait && isWaitingForReports(newerThan)) {
             return wait(
                     ASKING,
-                    "the old leader cannot write any more; the standbys are asked how much WAL they have",
+                    "the old primary can no longer accept writes; waiting for the standbys to report their WAL positions",
                     evidence,
                     Need.FRESH_REPORTS);
         }
@@ -299,7 +295,7 @@ final class AsyncFailover implements FailoverRule {
         }
         return new Assessment.Refuse(
                 "no-candidate",
-                "nobody may lead: " + String.join("; ", ranking.reasons(Optional.empty())),
+                "no standby is eligible for promotion: " + String.join("; ", ranking.reasons(Optional.empty())),
                 evidence,
                 ranking.verdicts());
     }

@@ -102,7 +102,7 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
     /** A line for each instance, or for the one that was wanted, for a refusal. */
     public List<String> reasons(Optional<InstanceId> wanted) {
         return verdicts.isEmpty()
-                ? List.of("there is no other instance")
+                ? List.of("the cluster has no other instance")
                 : verdicts.stream()
                         .filter(verdict ->
                                 wanted.isEmpty() || verdict.instance().equals(wanted.get()))
@@ -118,7 +118,7 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
         return new CandidateVerdict(
                 instance.id(),
                 objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
-                objection.orElse("of the same history and near enough"),
+                objection.orElse("same system identifier and timeline history; replication lag within the limit"),
                 received,
                 node.postgres().flatMap(server -> server.timeline()),
                 lag);
@@ -161,21 +161,21 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
             return Optional.of("has never been seen streaming and caught up");
         }
         if (instance.task().isPresent()) {
-            return Optional.of("is being worked on (%s)"
+            return Optional.of("has a task in progress (%s)"
                     .formatted(instance.task().get().kind().name().toLowerCase(java.util.Locale.ROOT)));
         }
         if (!node.isAttached()) {
             return Optional.of("its agent is unreachable");
         }
         if (!node.isRunningStandby()) {
-            return Optional.of("its PostgreSQL does not run as a standby");
+            return Optional.of("its PostgreSQL is not running as a standby");
         }
         if (bar.planned() && node.report().filter(AgentReport::couldNotLead).isPresent()) {
             return node.report().flatMap(AgentReport::ailment).map(AgentReport.Ailment::words);
         }
         var hasAll = bar.isFinal() && lag.filter(bytes -> bytes == 0).isPresent();
         if (!hasAll && !node.reportedAfter(bar.newerThan())) {
-            return Optional.of("has not reported since the leader failed");
+            return Optional.of("has not reported since the primary failed");
         }
         return objectionToHistory(state, leader, node, bar, lag);
     }
@@ -187,17 +187,18 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
                 && server.system()
                         .filter(id -> !state.system().get().equals(id))
                         .isPresent()) {
-            return Optional.of("has another system identifier");
+            return Optional.of("has a different system identifier");
         }
         var mayLackAnything = bar.mayLackBytes() == Long.MAX_VALUE;
         if (isBehindInTimeline(leader, node) && (bar.planned() || (lag.isEmpty() && !mayLackAnything))) {
-            return Optional.of("is on timeline %s, the leader was on %s"
+            return Optional.of("is on timeline %s, but the primary was on timeline %s"
                     .formatted(server.timeline().orElseThrow(), leader.timeline()));
         }
         if (node.position().isEmpty()) {
             return Optional.of("its WAL position is unknown");
         }
         return lag.filter(bytes -> bytes > bar.mayLackBytes())
-                .map(bytes -> "%d bytes behind, and %d may be lost".formatted(bytes, bar.mayLackBytes()));
+                .map(bytes -> "replication lag of %d bytes exceeds %s (%d bytes)"
+                        .formatted(bytes, bar.planned() ? "the switchover limit" : "pg_rpo", bar.mayLackBytes()));
     }
 }

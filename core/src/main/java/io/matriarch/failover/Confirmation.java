@@ -72,7 +72,8 @@ final class Confirmation {
                 Optional.empty());
         return new Assessment.Promote(
                 holder,
-                "%s has taken the leader key after it was given up, and may have accepted writes".formatted(holder),
+                "%s acquired the leader key after its failover was aborted, and may have accepted writes"
+                        .formatted(holder),
                 LeaderEvidence.of(leader, condition, seen, now),
                 List.of(verdict),
                 standbysUnder(holder),
@@ -92,7 +93,7 @@ final class Confirmation {
                 Optional.of(0L)));
         return new Assessment.Promote(
                 leader.instance(),
-                "the old leader leads again: " + why,
+                "the current leader is confirmed in a new epoch: " + why,
                 evidence,
                 verdicts,
                 standbysUnder(leader.instance()),

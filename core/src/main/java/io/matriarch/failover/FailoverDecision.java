@@ -46,8 +46,8 @@ public final class FailoverDecision {
     public FailoverStarted afterRevocation(
             LeadershipChange.Revocation change, PledgedStandbys pledged, InstanceId candidate) {
         var reason = pledged.isEnded(change.standbys())
-                ? "%s has stopped for good, and this one has all that it acknowledged"
-                : "enough standbys have pledged that %s can acknowledge nothing, and this one has all that it did";
+                ? "%s has stopped, and the candidate has every commit that it acknowledged"
+                : "%s is fenced because enough synchronous standbys have detached, and the candidate has every acknowledged commit";
         var choice = new Assessment.Promote(
                 candidate,
                 reason.formatted(change.from()),
@@ -84,7 +84,7 @@ public final class FailoverDecision {
             OperationId operation, InstanceId candidate, CandidateRanking ranking) {
         var choice = new Assessment.Promote(
                 candidate,
-                "another shall lead the standby cluster",
+                "switchover of the standby leader",
                 List.of(new Evidence.OrderedByOperator(false, now)),
                 ranking.choosing(candidate),
                 Optional.empty(),
@@ -97,7 +97,7 @@ public final class FailoverDecision {
         var restoration = task.restoration().orElseThrow();
         var choice = new Assessment.Promote(
                 instance,
-                "its data are restored to " + restoration.sentence(),
+                "point-in-time recovery to " + restoration.sentence(),
                 List.of(new Evidence.OrderedByOperator(false, task.startedAt())),
                 List.of(),
                 standbysUnder(instance),

@@ -77,7 +77,10 @@ public final class FailoverPolicy {
     private Optional<Assessment> whenPaused() {
         return state.paused()
                 ? Optional.of(new Assessment.Wait(
-                        "paused", "the cluster is paused: no failover is decided", List.of(), new TreeSet<>()))
+                        "paused",
+                        "the cluster is paused: automatic failover is suspended until `matriarch resume`",
+                        List.of(),
+                        new TreeSet<>()))
                 : Optional.empty();
     }
 
@@ -88,7 +91,7 @@ public final class FailoverPolicy {
                 : confirmation.ofPrimary(
                         List.of(LeaderEvidence.leaderKey(seen, now)),
                         new CandidateRanking(List.of(), List.of()),
-                        "it never ceased to lead");
+                        "it remained leader throughout an aborted leader change");
     }
 
     /** Who holds the leader key in an epoch after the leader's. */

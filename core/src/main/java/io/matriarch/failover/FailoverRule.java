@@ -1,6 +1,5 @@
 package io.matriarch.failover;
 
-
 /** How one durability mode answers each kind of failure of the primary. */
 interface FailoverRule {
 

@@ -37,14 +37,14 @@ final class Fencing {
             return Optional.empty();
         }
         if (mayBeVouchedFor(node)) {
-            return Optional.of(
-                    "its standbys may still acknowledge to it and keep it writable: " + standbys.arithmetic());
+            return Optional.of("its synchronous standbys may still acknowledge its commits: " + standbys.arithmetic());
         }
         if (node.isAttached() || !(seen.key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
         }
         if (node.contact() instanceof Contact.Detached gone && gone.hostAnswers()) {
-            return Optional.of("its agent is gone, its host answers, and PostgreSQL is not yet fenced over SSH");
+            return Optional.of(
+                    "its host is reachable but its agent is not, and PostgreSQL has not been fenced over SSH yet");
         }
         return standbysStillServed().stream().findFirst().map(Evidence::sentence);
     }

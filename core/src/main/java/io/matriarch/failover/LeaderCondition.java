@@ -200,7 +200,7 @@ public sealed interface LeaderCondition {
                 .map(r -> " as " + r.name().toLowerCase(java.util.Locale.ROOT))
                 .orElse("");
         var lease = report.heldEpoch().isPresent() ? "" : ", and the leader key is not held";
-        var ailment = report.ailment().map(what -> ", and " + what.words()).orElse("");
+        var ailment = report.ailment().map(what -> "; " + what.words()).orElse("");
         return "PostgreSQL is %s%s%s%s%s"
                 .formatted(
                         server.state().name().toLowerCase(java.util.Locale.ROOT),

@@ -50,7 +50,11 @@ public record Observations(
     /** Nothing was seen. */
     public static Observations none(Instant startedAt) {
         return new Observations(
-                startedAt, new TreeMap<>(), new LeaderKey.Unknown("etcd was not asked yet"), startedAt, Epoch.NONE);
+                startedAt,
+                new TreeMap<>(),
+                new LeaderKey.Unknown("etcd has not been queried yet"),
+                startedAt,
+                Epoch.NONE);
     }
 
     public NodeView node(InstanceId instance) {

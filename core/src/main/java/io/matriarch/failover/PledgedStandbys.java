@@ -202,12 +202,12 @@ public final class PledgedStandbys {
     private Optional<String> objection(InstanceId id) {
         var instance = state.instance(id);
         if (instance.filter(found -> found.spec().mayLead()).isEmpty()) {
-            return Optional.of("is not declared as one that may lead");
+            return Optional.of("its role or the nofailover tag excludes promotion");
         }
         if (instance.flatMap(InstanceState::task).isPresent()) {
-            return Optional.of("is being worked on");
+            return Optional.of("has a task in progress");
         }
-        return isStandby(seen.node(id)) ? Optional.empty() : Optional.of("its PostgreSQL is no standby");
+        return isStandby(seen.node(id)) ? Optional.empty() : Optional.of("its PostgreSQL is not a standby");
     }
 
     /** One that is stopped is started as a standby of nobody first. */
@@ -233,11 +233,14 @@ public final class PledgedStandbys {
         var node = seen.node(id);
         var has = Optional.ofNullable(pledged.get(id));
         var most = pledged.values().stream().max(Comparator.naturalOrder()).map(Position::lsn);
-        var objection = has.isPresent() ? objection(id) : Optional.of("has not pledged epoch " + epoch);
+        var objection = has.isPresent() ? objection(id) : Optional.of("has not detached for epoch " + epoch);
         return new CandidateVerdict(
                 id,
                 id.equals(chosen) ? Verdict.CHOSEN : objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
-                objection.orElse(id.equals(chosen) ? "has pledged and is the most advanced" : "has pledged"),
+                objection.orElse(
+                        id.equals(chosen)
+                                ? "detached from the old primary and has the most WAL"
+                                : "detached from the old primary"),
                 node.position(),
                 node.postgres().flatMap(server -> server.timeline()),
                 has.flatMap(position -> most.map(end -> end.bytesAheadOf(position.lsn()))));

@@ -51,35 +51,32 @@ final class Revocation implements FailoverRule {
         var evidence = evidence(stopped);
         if (isRevocable()) {
             return wasStoppedInVain() && isUnchallenged()
-                    ? leadAgain("the last try to replace it came to nothing", evidence)
-                    : revoke("PostgreSQL of the leader stopped", said(stopped).evidence());
+                    ? leadAgain("the previous failover attempt was aborted", evidence)
+                    : revoke("PostgreSQL on the primary stopped", said(stopped).evidence());
         }
         if (standbys.record().isPresent() && leader.epoch().equals(state.epoch())) {
             var complete = complete(stopped);
             if (complete.isPresent()) {
                 return revoke(
-                        "PostgreSQL of the leader stopped, and %s has all of its WAL".formatted(complete.get()),
+                        "PostgreSQL on the primary stopped, and %s has all of its WAL".formatted(complete.get()),
                         evidence);
             }
             if (isWorthAsking(stopped)) {
                 return wait(
                         ASKING,
-                        "PostgreSQL of the leader stopped; the standbys are asked how much of its WAL they have",
+                        "PostgreSQL on the primary stopped; waiting for the standbys to report their WAL positions",
                         evidence);
             }
         }
         if (!leader.epoch().equals(state.epoch())) {
             return isUnchallenged()
-                    ? leadAgain("its standbys cannot take over: " + standbys.arithmetic(), evidence)
+                    ? leadAgain("no standby can be promoted: " + standbys.arithmetic(), evidence)
                     : refuse(evidence);
         }
         return state.suspicion().filter(Suspicion::restartOrdered).isPresent()
                 ? refuse(evidence)
                 : new Assessment.RestartLeader(
-                        "no standby in reach has all of its WAL, so it is restarted where it is: "
-                                + standbys.arithmetic(),
-                        evidence,
-                        List.of());
+                        "no reachable standby has all of its WAL: " + standbys.arithmetic(), evidence, List.of());
     }
 
     private Optional<InstanceId> complete(LeaderCondition.Stopped stopped) {
@@ -127,7 +124,7 @@ final class Revocation implements FailoverRule {
     private Assessment leadAgain(String why, List<Evidence> evidence) {
         return new Assessment.Promote(
                 leader.instance(),
-                "the old leader leads again: " + why,
+                "the current leader is confirmed in a new epoch: " + why,
                 evidence,
                 List.of(),
                 Optional.of(state.standbysUnder(leader.instance())),
@@ -139,7 +136,7 @@ final class Revocation implements FailoverRule {
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
         var said = said(unhealthy);
         if (unhealthy.trouble() == Trouble.ENDING && isRevocable() && !wasStoppedInVain()) {
-            return revoke("PostgreSQL of the leader ends", said.evidence());
+            return revoke("PostgreSQL on the primary is exiting", said.evidence());
         }
         if (unhealthy.trouble() == Trouble.DESERTED) {
             standbys.unconnected().forEach(standby -> said.add(cutOff(standby), Testimony.CUT_OFF));
@@ -149,17 +146,19 @@ final class Revocation implements FailoverRule {
                     "leader-unhealthy",
                     unhealthy.mayBeSlowness()
                             ? WalProgress.reasonToWait(unhealthy.what(), timings)
-                            : "the leader's agent is there: " + unhealthy.what(),
+                            : "the primary's agent is reachable and reports: " + unhealthy.what(),
                     said.evidence());
         }
         if (wasStoppedInVain()
                 && isUnchallenged()
                 && seen.node(leader.instance()).isRunningStandby()) {
-            return leadAgain("the last try to replace it came to nothing, and it is cut off for that", said.evidence());
+            return leadAgain(
+                    "the previous failover attempt was aborted and left it running as a standby", said.evidence());
         }
         return isRevocable()
                 ? revoke(
-                        "the leader's agent is there, and PostgreSQL is not well: " + unhealthy.what(), said.evidence())
+                        "the primary's agent is reachable, but the primary is unhealthy: " + unhealthy.what(),
+                        said.evidence())
                 : refuse(said.evidence());
     }
 
@@ -176,7 +175,7 @@ final class Revocation implements FailoverRule {
         if (!hearing.isEmpty()) {
             return wait(
                     "standby-still-receives",
-                    "the orchestrator does not hear the leader, and a standby does: the leader lives",
+                    "the orchestrator cannot reach the primary, but a standby still receives WAL from it",
                     said.evidence());
         }
         if (!isRevocable()) {
@@ -185,14 +184,15 @@ final class Revocation implements FailoverRule {
         if (!settled && (gone.hostAnswers() || standbys.isProbedAs(HostProbe.Result.ACCEPTED))) {
             return wait(
                     "leader-slow",
-                    WalProgress.reasonToWait("neither the agent nor replication is heard from", timings),
+                    WalProgress.reasonToWait(
+                            "the primary's agent and its replication connections are not responding", timings),
                     said.evidence());
         }
         return settled && said.isEnough()
-                ? revoke("neither the orchestrator nor any standby hears the leader", said.evidence())
+                ? revoke("neither the orchestrator nor any standby can reach the primary", said.evidence())
                 : wait(
                         "no-other-witness",
-                        "the orchestrator does not hear the leader, and nobody else can say anything of it yet",
+                        "the orchestrator cannot reach the primary, and no standby has confirmed the failure yet",
                         said.evidence());
     }
 
@@ -260,7 +260,10 @@ final class Revocation implements FailoverRule {
 
     private Assessment refuse(List<Evidence> evidence) {
         return new Assessment.Refuse(
-                "too-few-pledges", "nobody may lead: " + standbys.arithmetic(), evidence, List.of());
+                "too-few-pledges",
+                "no standby is eligible for promotion: " + standbys.arithmetic(),
+                evidence,
+                List.of());
     }
 
     private boolean isRevocable() {

@@ -55,13 +55,13 @@ final class SynchronousStandbys {
     String arithmetic() {
         var reachable = reachable();
         if (!reachable.isEmpty() && !hasHeir(reachable)) {
-            return "no standby in reach that may lead is known to have the leader's WAL";
+            return "no reachable, promotable standby is known to have the primary's WAL";
         }
         return record().map(stored -> stored.record().arithmetic(reachable))
                 .orElse(
                         seen.key() instanceof LeaderKey.Unknown
-                                ? "etcd does not say whose acknowledgements the leader counts"
-                                : "the leader has not begun to wait for standbys, so none is known to have everything");
+                                ? "the synchronous standby set is not available from etcd"
+                                : "the primary has not enabled synchronous replication yet, so no standby is known to have every commit");
     }
 
     /**

@@ -42,7 +42,7 @@ public final class WalProgress {
 
     /** Why a primary whose host answers is not replaced yet. */
     static String reasonToWait(String symptom, Timings timings) {
-        return "%s; the host answers, so the primary is replaced only after %d s without WAL progress"
+        return "%s; the host is reachable, so the primary is replaced only after %d s without WAL progress"
                 .formatted(symptom, timings.stall().toSeconds());
     }
 }

@@ -82,7 +82,7 @@ class ChangeProgressTest {
         assertThat(found("0/3000500", "0/3000900"))
                 .first(type(FailoverAbandoned.class))
                 .extracting(FailoverAbandoned::reason)
-                .isEqualTo("pg-test-3 has more WAL by now than pg-test-2, which was chosen before");
+                .isEqualTo("pg-test-3 now has more WAL than the chosen candidate pg-test-2");
     }
 
     @Test
@@ -111,7 +111,7 @@ class ChangeProgressTest {
         assertThat(judged(A_MOMENT_LATER))
                 .first(type(FailoverAbandoned.class))
                 .extracting(FailoverAbandoned::reason)
-                .isEqualTo("pg-test-1 has started again meanwhile, and has perhaps accepted writes");
+                .isEqualTo("pg-test-1 has restarted in the meantime and may have accepted writes");
     }
 
     @Test

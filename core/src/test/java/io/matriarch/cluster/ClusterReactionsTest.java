@@ -124,7 +124,7 @@ class ClusterReactionsTest {
         assertThat(scene.recorded())
                 .filteredOn(InstanceHealthChanged.class::isInstance)
                 .extracting(event -> ((InstanceHealthChanged) event).ailment())
-                .containsExactly(Optional.of("commits hang"), Optional.empty());
+                .containsExactly(Optional.of("commits are stalled"), Optional.empty());
     }
 
     @Test
@@ -297,7 +297,7 @@ class ClusterReactionsTest {
                         new Epoch(9),
                         Optional.of(instance(1)),
                         instance(1),
-                        "the old leader leads again",
+                        "the current leader is confirmed in a new epoch",
                         begun,
                         begun,
                         List.of(),

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import static io.matriarch.testing.Scene.aQuorumCluster;
+import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.PostgresReport;
@@ -8,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceLost;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,21 @@ class PassingConditionsTest {
                 .waitingAt(1, "0/3000000")
                 .react();
         assertThat(scene.recorded()).anyMatch(InstanceHealthChanged.class::isInstance);
+    }
+
+    @Test
+    void aConditionThatAnEarlierReleaseRecordedInOtherWordsIsNotRecordedAgain() {
+        var scene = aQuorumCluster().waitingAt(1, "0/3000000");
+        var earlier = new InstanceHealthChanged(instance(1), Optional.of("commits wait for standbys"), Instant.EPOCH);
+
+        scene.happened(earlier)
+                .after(Duration.ofSeconds(7))
+                .waitingAt(1, "0/3000000")
+                .react();
+
+        assertThat(scene.recorded())
+                .filteredOn(InstanceHealthChanged.class::isInstance)
+                .containsExactly(earlier);
     }
 
     @Test

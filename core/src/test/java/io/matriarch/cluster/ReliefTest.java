@@ -28,9 +28,7 @@ class ReliefTest {
         assertThat(scene.recorded()).hasAtLeastOneElementOfType(InstanceHealthChanged.class);
         assertThat(scene.recorded().getLast()).isInstanceOfSatisfying(SwitchoverStarted.class, started -> {
             assertThat(started.to()).isEqualTo(instance(3));
-            assertThat(started.reason())
-                    .as("nobody has asked for it")
-                    .contains("hardly any room is left on the disk of pg-test-1");
+            assertThat(started.reason()).as("nobody has asked for it").contains("the disk is almost full on pg-test-1");
         });
     }
 
@@ -48,7 +46,7 @@ class ReliefTest {
                 .react();
         assertThat(scene.recorded().getLast()).isInstanceOfSatisfying(SwitchoverStarted.class, started -> {
             assertThat(started.to()).isEqualTo(instance(3));
-            assertThat(started.reason()).contains("hardly any room is left on the disk of pg-test-1");
+            assertThat(started.reason()).contains("the disk is almost full on pg-test-1");
         });
     }
 

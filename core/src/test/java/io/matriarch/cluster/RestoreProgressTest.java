@@ -70,7 +70,7 @@ class RestoreProgressTest {
             assertThat(started.operation()).isEqualTo(restore);
             assertThat(started.to()).isEqualTo(instance(1));
             assertThat(started.restored()).contains(BEFORE);
-            assertThat(started.reason()).isEqualTo("its data are restored to restore point before");
+            assertThat(started.reason()).isEqualTo("point-in-time recovery to restore point before");
         });
         assertThat(Assignments.of(scene.state(), instance(1)))
                 .contains(new Assignment.Lead(
@@ -127,7 +127,7 @@ class RestoreProgressTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,
-                        failed -> assertThat(failed.reason()).contains("pg-test-2 has come to lead meanwhile"));
+                        failed -> assertThat(failed.reason()).contains("pg-test-2 became primary during the restore"));
     }
 
     @Test

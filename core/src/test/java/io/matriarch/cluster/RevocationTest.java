@@ -50,7 +50,7 @@ class RevocationTest {
 
         assertThat(scene.assessed()).isInstanceOfSatisfying(Assessment.Wait.class, wait -> {
             assertThat(wait.code()).isEqualTo("standby-still-receives");
-            assertThat(wait.reason()).contains("a standby does: the leader lives");
+            assertThat(wait.reason()).contains("a standby still receives WAL from it");
         });
         assertThat(scene.react().recorded()).noneMatch(event -> event instanceof RevocationStarted);
     }
@@ -67,10 +67,10 @@ class RevocationTest {
             assertThat(started.evidence())
                     .extracting(Evidence::sentence)
                     .containsExactly(
-                            "nothing was heard from the agent of pg-test-1 for 2000 ms (weight 2)",
+                            "no report from the agent of pg-test-1 for 2000 ms (weight 2)",
                             "the leader key is held by pg-test-1 at etcd revision 7 (weight 0)",
-                            "pg-test-2 receives nothing from the leader any more, last at 0/3000500 (weight 1)",
-                            "pg-test-3 receives nothing from the leader any more, last at 0/3000400 (weight 1)");
+                            "pg-test-2 no longer receives WAL from the leader, received up to 0/3000500 (weight 1)",
+                            "pg-test-3 no longer receives WAL from the leader, received up to 0/3000400 (weight 1)");
         });
         for (var seq = 1; seq <= 3; seq++) {
             assertThat(Assignments.of(scene.state(), instance(seq))).contains(new Assignment.Detach(new Epoch(2)));
@@ -97,7 +97,7 @@ class RevocationTest {
                 .last()
                 .isInstanceOfSatisfying(
                         RevocationStarted.class,
-                        started -> assertThat(started.reason()).contains("commits hang"));
+                        started -> assertThat(started.reason()).contains("commits are stalled"));
     }
 
     @Test
@@ -158,7 +158,7 @@ class RevocationTest {
                                         FailoverRefused.class,
                                         refused -> assertThat(refused.reason())
                                                 .isEqualTo(
-                                                        "nobody may lead: no standby in reach that may lead is known to have the leader's WAL")));
+                                                        "no standby is eligible for promotion: no reachable, promotable standby is known to have the primary's WAL")));
     }
 
     private static Scene waiting(Duration led) {
@@ -179,7 +179,8 @@ class RevocationTest {
                 .last()
                 .isInstanceOfSatisfying(
                         RevocationStarted.class,
-                        started -> assertThat(started.reason()).contains("commits wait for standbys"));
+                        started ->
+                                assertThat(started.reason()).contains("commits are waiting for synchronous standbys"));
     }
 
     @Test
@@ -301,8 +302,8 @@ class RevocationTest {
             assertThat(started.evidence())
                     .extracting(Evidence::sentence)
                     .containsExactly(
-                            "pg-test-2 has pledged epoch 2 and acknowledges nothing older, received up to 0/3000500",
-                            "pg-test-3 has pledged epoch 2 and acknowledges nothing older, received up to 0/3000600");
+                            "pg-test-2 has persisted epoch 2 and detached from the old primary, received up to 0/3000500",
+                            "pg-test-3 has persisted epoch 2 and detached from the old primary, received up to 0/3000600");
             assertThat(started.candidates())
                     .extracting(CandidateVerdict::instance, CandidateVerdict::verdict, CandidateVerdict::lagBytes)
                     .containsExactly(
@@ -344,8 +345,8 @@ class RevocationTest {
                 .anySatisfy(event -> assertThat(event)
                         .isInstanceOfSatisfying(
                                 RevocationAbandoned.class,
-                                abandoned ->
-                                        assertThat(abandoned.reason()).contains("another record of the standbys")));
+                                abandoned -> assertThat(abandoned.reason())
+                                        .contains("the synchronous standby set in etcd has changed")));
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(RevocationStarted.class, again -> {
             assertThat(again.epoch()).isEqualTo(new Epoch(3));
             assertThat(again.recordedAt()).isEqualTo(9);
@@ -361,8 +362,7 @@ class RevocationTest {
                 .anySatisfy(event -> assertThat(event)
                         .isInstanceOfSatisfying(
                                 RevocationAbandoned.class,
-                                abandoned -> assertThat(abandoned.reason())
-                                        .contains("n-k+1 = 2 have to pledge, and 1 can")));
+                                abandoned -> assertThat(abandoned.reason()).contains("n-k+1 = 2 must detach; 1 can")));
     }
 
     @Test
@@ -372,8 +372,8 @@ class RevocationTest {
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverRefused.class, refused -> {
             assertThat(refused.code()).isEqualTo("too-few-pledges");
             assertThat(refused.reason())
-                    .isEqualTo("nobody may lead: of 2 standbys (pg-test-2, pg-test-3) 1 acknowledge each write,"
-                            + " so n-k+1 = 2 have to pledge, and 1 can");
+                    .isEqualTo(
+                            "no standby is eligible for promotion: of 2 synchronous standbys (pg-test-2, pg-test-3), 1 must acknowledge each commit, so n-k+1 = 2 must detach; 1 can");
         });
     }
 
@@ -385,7 +385,7 @@ class RevocationTest {
         assertThat(scene.assessed())
                 .isInstanceOfSatisfying(
                         Assessment.Refuse.class,
-                        refused -> assertThat(refused.reason()).contains("none is known to have everything"));
+                        refused -> assertThat(refused.reason()).contains("none is known to have every commit"));
     }
 
     @Test
@@ -393,7 +393,8 @@ class RevocationTest {
         assertThat(unheardByAnybody().etcdFallsSilent().assessed())
                 .isInstanceOfSatisfying(
                         Assessment.Refuse.class,
-                        refused -> assertThat(refused.reason()).contains("etcd does not say whose acknowledgements"));
+                        refused -> assertThat(refused.reason())
+                                .contains("the synchronous standby set is not available from etcd"));
     }
 
     @Test
@@ -468,7 +469,7 @@ class RevocationTest {
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, again -> {
             assertThat(again.to()).isEqualTo(instance(1));
             assertThat(again.epoch()).isEqualTo(new Epoch(3));
-            assertThat(again.reason()).contains("cut off");
+            assertThat(again.reason()).contains("left it running as a standby");
         });
     }
 
@@ -524,7 +525,7 @@ class RevocationTest {
         scene.pledgedLeaderAt(1, "0/3000500").react();
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, started -> {
             assertThat(started.to()).isEqualTo(instance(2));
-            assertThat(started.reason()).contains("pg-test-1 has stopped for good");
+            assertThat(started.reason()).contains("pg-test-1 has stopped, and the candidate has every commit");
         });
     }
 
@@ -549,7 +550,7 @@ class RevocationTest {
                 .last()
                 .isInstanceOfSatisfying(
                         LeaderRestartOrdered.class,
-                        restart -> assertThat(restart.reason()).contains("n-k+1 = 2 have to pledge, and 1 can"));
+                        restart -> assertThat(restart.reason()).contains("n-k+1 = 2 must detach; 1 can"));
     }
 
     @Test
@@ -577,7 +578,7 @@ class RevocationTest {
                         .isInstanceOfSatisfying(
                                 FailoverAbandoned.class,
                                 abandoned -> assertThat(abandoned.reason())
-                                        .contains("than the pledges were counted against")));
+                                        .contains("changed after the standbys were detached")));
     }
 
     @Test
@@ -629,7 +630,9 @@ class RevocationTest {
                 .isInstanceOfSatisfying(
                         Decision.Refused.class,
                         refused -> assertThat(refused.toString())
-                                .contains("its standbys may still acknowledge to it", "2 have to pledge, and 1 can"));
+                                .contains(
+                                        "its synchronous standbys may still acknowledge its commits",
+                                        "2 must detach; 1 can"));
 
         scene.recordIsDeleted().commanded(new ClusterCommand.Failover(Optional.empty(), true));
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, started -> {
@@ -667,7 +670,7 @@ class RevocationTest {
 
         assertThat(scene.recorded()).singleElement().isInstanceOfSatisfying(StandbySetChosen.class, chosen -> {
             assertThat(chosen.standbys()).isEqualTo(BOTH);
-            assertThat(chosen.reason()).isEqualTo("pg-test-2 streams, pg-test-3 streams");
+            assertThat(chosen.reason()).isEqualTo("pg-test-2 is streaming, pg-test-3 is streaming");
         });
     }
 
@@ -693,7 +696,7 @@ class RevocationTest {
                 .singleElement()
                 .isInstanceOfSatisfying(StandbySetChosen.class, chosen -> {
                     assertThat(chosen.standbys()).isEqualTo(StandbySet.of(List.of(instance(2))));
-                    assertThat(chosen.reason()).isEqualTo("pg-test-3 does not stream any more");
+                    assertThat(chosen.reason()).isEqualTo("pg-test-3 stopped streaming");
                 });
     }
 

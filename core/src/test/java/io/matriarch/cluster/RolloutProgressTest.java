@@ -78,7 +78,7 @@ class RolloutProgressTest {
                 .filteredOn(RolloutAbandoned.class::isInstance)
                 .singleElement()
                 .satisfies(event -> assertThat(((RolloutAbandoned) event).reason())
-                        .contains("pg-test-2 has not come back", "does not stream"));
+                        .contains("pg-test-2 has not recovered", "is not streaming"));
     }
 
     @Test

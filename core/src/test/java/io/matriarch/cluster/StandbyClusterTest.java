@@ -69,9 +69,9 @@ class StandbyClusterTest {
         assertThat(InstanceRows.of(scene.state(), scene.seen()))
                 .extracting(row -> row.state() + ": " + row.note().orElseThrow())
                 .containsExactly(
-                        "streaming: follows 10.9.9.9:5432, applies WAL 8 h late",
-                        "streaming: applies WAL 8 h late",
-                        "delayed: applies WAL 8 h late");
+                        "streaming: upstream 10.9.9.9:5432, delayed replica: replays WAL after 8 h",
+                        "streaming: delayed replica: replays WAL after 8 h",
+                        "delayed: delayed replica: replays WAL after 8 h");
     }
 
     @Test
@@ -123,7 +123,7 @@ class StandbyClusterTest {
             scene.withParameters(seq, new ParameterReport(mark, pending, List.of(), new TreeMap<>()));
         }
         assertThat(scene.react().recorded().getLast()).isInstanceOfSatisfying(FailoverStarted.class, started -> {
-            assertThat(started.reason()).contains("shared_buffers counts on pg-test-1 only after a restart");
+            assertThat(started.reason()).contains("shared_buffers requires a restart of pg-test-1");
             assertThat(started.evidence()).isEmpty();
         });
     }

@@ -86,7 +86,7 @@ class TagsTest {
                 .isInstanceOfSatisfying(
                         Decision.Refused.class,
                         refused -> assertThat(refused.refusal().sentence())
-                                .contains("pg-test-1 leads", "switch over first"));
+                                .contains("pg-test-1 is the leader", "switch over first"));
     }
 
     @Test
@@ -126,7 +126,7 @@ class TagsTest {
         assertThat(scene.recorded()).hasOnlyElementsOfType(InstanceRedeclared.class);
         assertThat(InstanceRows.of(scene.state(), scene.seen()).getLast()).satisfies(row -> {
             assertThat(row.state()).isEqualTo("delayed");
-            assertThat(row.note()).contains("applies WAL 1 h late");
+            assertThat(row.note()).contains("delayed replica: replays WAL after 1 h");
         });
 
         // One that is not there at all is.

@@ -159,7 +159,7 @@ class FailoverPolicyTest {
                 .cutOffStandbyAt(2, "0/3000000")
                 .cutOffStandbyAt(3, "0/3000000");
         assertThat(scene.assessed()).asInstanceOf(type(Assessment.Refuse.class)).satisfies(refuse -> {
-            assertThat(refuse.reason()).contains("16777216 bytes behind, and 1000 may be lost");
+            assertThat(refuse.reason()).contains("replication lag of 16777216 bytes exceeds pg_rpo (1000 bytes)");
             assertThat(refuse.candidates()).hasSize(2).allMatch(verdict -> verdict.verdict() == Verdict.REJECTED);
         });
     }
@@ -258,7 +258,7 @@ class FailoverPolicyTest {
     void promotesNobodyWhoLacksMuchOfWhatANewLeaderWrote() {
         assertThat(aNewLeaderIsLostAt("0/5000000").assessed())
                 .asInstanceOf(type(Assessment.Refuse.class))
-                .satisfies(refuse -> assertThat(refuse.reason()).contains("33553920 bytes behind"));
+                .satisfies(refuse -> assertThat(refuse.reason()).contains("replication lag of 33553920 bytes"));
     }
 
     @Test
@@ -423,7 +423,7 @@ class FailoverPolicyTest {
                 .cutOffStandbyAt(3, "0/3000000");
         assertThat(scene.assessed())
                 .asInstanceOf(type(Assessment.Refuse.class))
-                .satisfies(refuse -> assertThat(refuse.reason()).contains("16777216 bytes behind"));
+                .satisfies(refuse -> assertThat(refuse.reason()).contains("replication lag of 16777216 bytes"));
     }
 
     @Test

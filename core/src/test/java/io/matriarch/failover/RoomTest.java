@@ -66,7 +66,7 @@ class RoomTest {
                 .last()
                 .isInstanceOfSatisfying(
                         RevocationStarted.class,
-                        started -> assertThat(started.reason()).contains("disk of its WAL is as good as full"));
+                        started -> assertThat(started.reason()).contains("the WAL disk is almost full"));
     }
 
     @Test

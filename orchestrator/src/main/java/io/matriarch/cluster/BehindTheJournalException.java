@@ -10,6 +10,6 @@ final class BehindTheJournalException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     BehindTheJournalException(ClusterName cluster, long ours, long journals) {
-        super("%s: another has written events %d to %d".formatted(cluster, ours + 1, journals));
+        super("%s: another orchestrator has written events %d to %d".formatted(cluster, ours + 1, journals));
     }
 }

@@ -38,6 +38,7 @@ import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,6 +108,7 @@ public final class ClusterActor
     private final ClusterName name;
     private final Surroundings surroundings;
     private final SteadyClock clock;
+    private final EventNarrator narrator = new EventNarrator();
     private long lives;
     private Crew crew;
     private Observations seen;
@@ -208,7 +210,7 @@ public final class ClusterActor
                                     .orElse("none"),
                             state.epoch(),
                             state.change()
-                                    .map(change -> ", unfinished: " + change)
+                                    .map(change -> ", in progress: " + change)
                                     .orElse(""));
         }
         direct(state);
@@ -303,7 +305,7 @@ public final class ClusterActor
                 .filter(crew::supervises)
                 .ifPresentOrElse(
                         leader -> crew.findDrift(leader, replyTo),
-                        () -> replyTo.tell(DriftReport.unknown("it has no leader now")));
+                        () -> replyTo.tell(DriftReport.unknown("it currently has no leader")));
         return Effect().noReply();
     }
 
@@ -356,7 +358,7 @@ public final class ClusterActor
             case NodeNews.FenceEnded ended -> crew.fenceEnded(ended.instance(), ended.outcome(), clock.instant());
             case NodeNews.StaleEpoch n ->
                 log().warn(
-                                "{}: epoch {} is too low, the agent has accepted {}",
+                                "{}: the agent rejected stale epoch {}; it has accepted epoch {}",
                                 n.instance(),
                                 n.offered(),
                                 n.accepted());
@@ -372,9 +374,9 @@ public final class ClusterActor
     private ReplyEffect<ClusterEvent, ClusterState> onSupervisorEnded(
             ClusterState state, InstanceId instance, ActorRef<NodeSupervisor.Command> supervisor) {
         if (crew.lost(instance, supervisor)) {
-            log().error("{}: its supervisor has ended by itself and is started again", instance);
+            log().error("{}: node supervisor terminated unexpectedly; restarting it", instance);
             tick(TICK_EVERY);
-            var why = "the supervisor has ended by itself";
+            var why = "the node supervisor terminated unexpectedly";
             var now = clock.instant();
             seen = Sightings.add(state, seen, new NodeNews.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
         }
@@ -451,7 +453,7 @@ public final class ClusterActor
 
     /** What {@code matriarch events} would print, for who reads the log at night. */
     private void tell(ClusterEvent event) {
-        log().info("{}: {}", name, EventSentences.sentence(event));
+        log().info("{}: {}", name, narrator.sentence(event));
         EventSentences.details(event).forEach(detail -> log().info("{}:   {}", name, detail));
     }
 

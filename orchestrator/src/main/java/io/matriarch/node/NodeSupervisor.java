@@ -133,7 +133,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** Not the context's, which looks for the name of its class anew for each actor. */
     private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
 
-    private static final DriftReport UNREACHABLE = DriftReport.unknown("the agent of its leader is unreachable");
+    private static final DriftReport UNREACHABLE = DriftReport.unknown("the leader's agent is unreachable");
 
     private static final String HEARTBEAT = "heartbeat";
     private static final String AGAIN = "again";
@@ -233,7 +233,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case Fence() -> onFence();
             case Probed(var silence, var hostAnswers) -> {
                 if (!hostAnswers && silence == silences && state instanceof State.Attached) {
-                    onLost(Reach.HOST_UNREACHABLE, "no report from the agent, and its host answers no TCP handshake");
+                    onLost(
+                            Reach.HOST_UNREACHABLE,
+                            "no report from the agent, and TCP connections to its host time out");
                 }
             }
             case FenceSaid(var outcome) -> onFenceSaid(outcome);
@@ -247,7 +249,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 if (retireAgent) {
                     sendWhenAttached(new ToAgent.Retire(false));
                 }
-                LOG.info("supervision of {} ends", instance());
+                LOG.info("stopping supervision of {}", instance());
                 return Behaviors.stopped();
             }
         }
@@ -290,7 +292,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     }
 
     private void onFenceSaid(FenceOutcome outcome) {
-        LOG.info("fencing of {} ended: {}", instance(), outcome);
+        LOG.info("fencing of {} finished: {}", instance(), outcome);
         parent.accept(new NodeNews.FenceEnded(instance(), outcome));
         // The outcome has said something of the host; how the next try ends is news again.
         toldDetached = Optional.empty();
@@ -324,7 +326,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         reported = false;
         timers.cancel(SILENT);
         watchAgent();
-        LOG.info("attached to process {} of {}, build {}", welcome.processId(), instance(), welcome.build());
+        LOG.info("connected to agent process {} of {}, build {}", welcome.processId(), instance(), welcome.build());
         if (!opened.equals(profile)) {
             link.configure(profile);
         }
@@ -342,7 +344,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case FromAgent.DriftFound(var question, var drift) ->
                 Optional.ofNullable(asking.remove(question)).ifPresent(replyTo -> replyTo.tell(drift));
             case FromAgent.Rejected(var operation, var reason) -> {
-                LOG.warn("the agent of {} refused: {}", instance(), reason);
+                LOG.warn("the agent of {} rejected a request: {}", instance(), reason);
                 operation.ifPresent(works::remove);
                 parent.accept(new NodeNews.Rejected(instance(), operation, reason));
             }
@@ -363,15 +365,15 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         var delay = backoff.delay(random);
         state = new State.BackingOff();
         timers.startSingleTimer(HEARTBEAT, Tick.REOPEN, delay);
-        tellDetached(reach, why, "next try in " + Amounts.seconds(delay));
+        tellDetached(reach, why, "retrying in " + Amounts.seconds(delay));
     }
 
     private void tellDetached(Reach reach, String why, String next) {
         if (toldDetached.filter(told -> told == reach).isPresent()) {
-            LOG.debug("{} is still out of reach: {}", instance(), why);
+            LOG.debug("{} is still unreachable: {}", instance(), why);
             parent.accept(new NodeNews.Progress(instance(), why));
         } else {
-            LOG.info("no link to {}: {}; {}", instance(), why, next);
+            LOG.info("no connection to the agent of {}: {}; {}", instance(), why, next);
             toldDetached = Optional.of(reach);
             parent.accept(new NodeNews.Detached(instance(), reach, why));
         }
@@ -384,8 +386,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 tellDetached(
                         Reach.AGENT_UNREACHABLE,
                         "no report from the agent for " + patience().toMillis() + " ms",
-                        "connecting again");
-            case STALLED -> onLost(Reach.HOST_UNREACHABLE, "connecting has got nowhere for " + CONNECTOR_PATIENCE);
+                        "reconnecting");
+            case STALLED ->
+                onLost(Reach.HOST_UNREACHABLE, "the connection attempt has made no progress for " + CONNECTOR_PATIENCE);
             case REOPEN -> open();
             case AGAIN -> sayAgain();
         }

@@ -62,101 +62,106 @@ public final class EventSentences {
     /** The event in one sentence, without its time and number. */
     public static String sentence(ClusterEvent event) {
         return switch (event) {
-            case ClusterRegistered e -> "cluster %s is declared".formatted(e.cluster());
-            case ClusterReconfigured e -> "the settings of the cluster were changed";
+            case ClusterRegistered e -> "cluster %s registered".formatted(e.cluster());
+            case ClusterReconfigured e -> "cluster settings changed";
             case InstanceAdded e ->
-                "%s is declared on %s, as %s"
+                "%s added on %s as %s"
                         .formatted(
                                 e.instance().id(),
                                 e.instance().address(),
                                 word(e.instance().role()));
             case InstanceRedeclared e ->
-                "%s is declared %s from now on%s"
+                "%s is now declared %s%s"
                         .formatted(
                                 e.instance().id(),
                                 PlanStep.use(e.instance()),
                                 e.instance()
                                         .own()
-                                        .map(own -> ", with %s of its own".formatted(String.join(" and ", own.names())))
+                                        .map(own ->
+                                                ", with instance-level %s".formatted(String.join(" and ", own.names())))
                                         .orElse(""));
             case InstanceRemoved e ->
-                "%s belongs to the cluster no more; its data %s".formatted(e.instance(), fate(e.dataDeleted()));
-            case BootstrapStarted e -> "%s is made the first leader, epoch %s".formatted(e.leader(), e.epoch());
+                "%s removed from the cluster; its data %s".formatted(e.instance(), fate(e.dataDeleted()));
+            case BootstrapStarted e ->
+                "bootstrapping %s as the first leader, epoch %s".formatted(e.leader(), e.epoch());
             case BootstrapCompleted e ->
-                "%s leads: epoch %s, timeline %s, system %s".formatted(e.leader(), e.epoch(), e.timeline(), e.system());
-            case InstanceJoined e -> "%s has joined on timeline %s: %s".formatted(e.instance(), e.timeline(), e.how());
+                "bootstrap completed: %s is the leader, epoch %s, timeline %s, system identifier %s"
+                        .formatted(e.leader(), e.epoch(), e.timeline(), e.system());
+            case InstanceJoined e -> "%s joined on timeline %s: %s".formatted(e.instance(), e.timeline(), e.how());
             case InstanceHealthChanged e ->
                 e.ailment()
-                        .map(what -> "%s suffers: %s".formatted(e.instance(), what))
-                        .orElseGet(() -> "%s suffers no more".formatted(e.instance()));
-            case InstanceLost e -> "%s is lost: %s".formatted(e.instance(), e.reason());
+                        .map(what -> "%s is unhealthy: %s".formatted(e.instance(), what))
+                        .orElseGet(() -> "%s is healthy again".formatted(e.instance()));
+            case InstanceLost e -> "%s is unavailable: %s".formatted(e.instance(), e.reason());
             case LeaderSuspected e ->
-                "leader %s is suspected; it was last known to be well %s before"
+                "leader %s is suspected to have failed; last seen healthy %s earlier"
                         .formatted(e.leader(), between(e.lastWellAt(), e.at()));
-            case LeaderRecovered e -> "leader %s is trusted again: %s".formatted(e.leader(), e.how());
-            case LeaderRestartOrdered e -> "leader %s is restarted in place: %s".formatted(e.leader(), e.reason());
-            case FailoverDeferred e -> "no failover from %s yet (%s): %s".formatted(e.leader(), e.code(), e.reason());
+            case LeaderRecovered e -> "leader %s is healthy again: %s".formatted(e.leader(), e.how());
+            case LeaderRestartOrdered e -> "restarting leader %s in place: %s".formatted(e.leader(), e.reason());
+            case FailoverDeferred e -> "failover from %s deferred (%s): %s".formatted(e.leader(), e.code(), e.reason());
             case FailoverRefused e -> "failover from %s refused (%s): %s".formatted(e.leader(), e.code(), e.reason());
             case RevocationStarted e ->
-                "the standbys of %s are taken away from it, epoch %s (%s): %s"
+                "fencing primary %s by detaching its synchronous standbys, epoch %s (%s): %s"
                         .formatted(e.from(), e.epoch(), counted(e.standbys()), e.reason());
-            case RevocationAbandoned e -> "the revocation is abandoned: %s".formatted(e.reason());
+            case RevocationAbandoned e ->
+                "fencing by detaching the synchronous standbys aborted: %s".formatted(e.reason());
             case StandbySetChosen e ->
-                "each write of epoch %s shall be acknowledged by %s: %s".formatted(e.epoch(), e.standbys(), e.reason());
+                "synchronous standbys of epoch %s set to %s: %s".formatted(e.epoch(), e.standbys(), e.reason());
             case FailoverStarted e -> started(e);
             case PromotionStarted e ->
-                "%s is promoted, epoch %s, and follows %s no more: %s"
+                "promoting standby leader %s, epoch %s, and detaching it from upstream %s: %s"
                         .formatted(e.leader(), e.epoch(), e.from(), e.reason());
             case FailoverCompleted e ->
-                "failover done: %s leads, epoch %s, timeline %s; %s"
+                "failover completed: %s is the leader, epoch %s, timeline %s; %s"
                         .formatted(e.leader(), e.epoch(), e.timeline(), phases(e.phases()));
             case LeaderPromoted e ->
                 "%s is promoted, epoch %s, timeline %s; waiting for the first acknowledged write"
                         .formatted(e.leader(), e.epoch(), e.timeline());
-            case FailoverAbandoned e -> "failover to %s abandoned: %s".formatted(e.candidate(), e.reason());
+            case FailoverAbandoned e -> "failover to %s aborted: %s".formatted(e.candidate(), e.reason());
             case SwitchoverStarted e ->
-                "switchover from %s to %s begins, epoch %s%s"
+                "switchover from %s to %s started, epoch %s%s"
                         .formatted(
                                 e.from(),
                                 e.to(),
                                 e.epoch(),
                                 e.reason().map(why -> ": " + why).orElse(""));
-            case SwitchoverPrepared e -> "%s has written a checkpoint, and hands over now".formatted(e.from());
+            case SwitchoverPrepared e -> "%s completed a checkpoint and is being demoted".formatted(e.from());
             case SwitchoverLeaderStopped e -> "%s has stopped; its WAL ends at %s".formatted(e.from(), e.endOfWal());
             case SwitchoverCompleted e ->
-                "switchover done: %s leads, epoch %s, timeline %s; %s"
+                "switchover completed: %s is the leader, epoch %s, timeline %s; %s"
                         .formatted(e.leader(), e.epoch(), e.timeline(), phases(e.phases()));
-            case SwitchoverAbandoned e -> "switchover abandoned: %s".formatted(e.reason());
+            case SwitchoverAbandoned e -> "switchover aborted: %s".formatted(e.reason());
             case InstanceTaskStarted e ->
-                "%s of %s begins%s%s"
+                "%s of %s started%s%s"
                         .formatted(
-                                word(e.kind()),
+                                e.kind().word(),
                                 e.instance(),
                                 e.restoration()
-                                        .map(what -> ", to " + what.sentence() + ", beside the server, which goes on")
+                                        .map(what -> ", to " + what.sentence()
+                                                + ", in a separate data directory while the cluster stays online")
                                         .orElse(""),
                                 e.reason().map(why -> ": " + why).orElse(""));
-            case InstanceTaskCompleted e -> "the work on %s is done".formatted(e.instance());
-            case InstanceTaskFailed e -> "the work on %s failed: %s".formatted(e.instance(), e.reason());
+            case InstanceTaskCompleted e -> completed("task", e);
+            case InstanceTaskFailed e -> failed("task", e);
             case RolloutStarted e -> started(e);
             case RolloutCompleted e ->
-                "every instance has the declared parameters; %s"
+                "parameter rollout completed; %s"
                         .formatted(
                                 e.restarted().isEmpty()
-                                        ? "nobody had to be restarted"
-                                        : "restarted for that: "
+                                        ? "no restart was needed"
+                                        : "restarted: "
                                                 + e.restarted().stream()
                                                         .map(InstanceId::value)
                                                         .collect(Collectors.joining(", ")));
-            case RolloutAbandoned e -> "the declared parameters are brought to nobody else: %s".formatted(e.reason());
+            case RolloutAbandoned e -> "parameter rollout aborted: %s".formatted(e.reason());
             case ClusterPaused e ->
                 e.handsOff().isPresent()
-                        ? "failovers are paused, and agents start and reconfigure nothing"
-                        : "failovers are paused";
-            case ClusterResumed e -> "failovers are decided again";
+                        ? "automatic failover paused; agents will not start or reconfigure anything"
+                        : "automatic failover paused";
+            case ClusterResumed e -> "automatic failover resumed";
             case CommandRefused e -> "%s refused (%s): %s".formatted(e.command(), e.code(), e.reason());
-            case ClusterRemovalStarted e -> "the cluster is being removed; its data %s".formatted(fate(e.deleteData()));
-            case ClusterRemoved e -> "the cluster is removed; its data %s".formatted(fate(e.dataDeleted()));
+            case ClusterRemovalStarted e -> "removing the cluster; its data %s".formatted(fate(e.deleteData()));
+            case ClusterRemoved e -> "cluster removed; its data %s".formatted(fate(e.dataDeleted()));
         };
     }
 
@@ -213,26 +218,34 @@ public final class EventSentences {
         var all = phases.stream().map(PhaseDuration::duration).reduce(Duration.ZERO, Duration::plus);
         return phases.stream()
                 .map(phase -> "%s %s".formatted(word(phase.phase()), Amounts.seconds(phase.duration())))
-                .collect(Collectors.joining(", ", "", ", in all " + Amounts.seconds(all)));
+                .collect(Collectors.joining(", ", "", ", total " + Amounts.seconds(all)));
+    }
+
+    static String completed(String task, InstanceTaskCompleted e) {
+        return "%s of %s completed".formatted(task, e.instance());
+    }
+
+    static String failed(String task, InstanceTaskFailed e) {
+        return "%s of %s failed: %s".formatted(task, e.instance(), e.reason());
     }
 
     private static String counted(StandbyRecord standbys) {
         return String.join(
-                ", or still ",
+                ", previously ",
                 standbys.inForce().reversed().stream()
-                        .map(set -> set + " acknowledge its writes")
+                        .map(set -> set + " must acknowledge commits")
                         .toList());
     }
 
     private static String started(FailoverStarted e) {
         if (e.restored().isPresent()) {
-            return "%s takes the lead with other data, epoch %s: %s".formatted(e.to(), e.epoch(), e.reason());
+            return "promoting %s from restored data, epoch %s: %s".formatted(e.to(), e.epoch(), e.reason());
         }
         var from = e.from().map(leader -> "from %s ".formatted(leader)).orElse("");
         var loss = e.possibleLoss()
                 .map(possible -> "; possible loss: " + words(possible))
                 .orElse("");
-        return "failover %sto %s begins, epoch %s: %s%s".formatted(from, e.to(), e.epoch(), e.reason(), loss);
+        return "failover %sto %s started, epoch %s: %s%s".formatted(from, e.to(), e.epoch(), e.reason(), loss);
     }
 
     private static String words(PossibleLoss loss) {
@@ -250,13 +263,13 @@ public final class EventSentences {
 
     private static String started(RolloutStarted e) {
         return e.parameters().isEmpty()
-                ? "what the declared parameters still wait for is done"
-                : "other parameters are brought to all instances: " + String.join(", ", e.parameters());
+                ? "applying pending parameter changes"
+                : "applying parameter changes to all instances: " + String.join(", ", e.parameters());
     }
 
     private static List<String> details(List<Evidence> evidence, List<CandidateVerdict> candidates) {
         var lines = new ArrayList<String>();
-        evidence.forEach(fact -> lines.add("known: " + fact.sentence()));
+        evidence.forEach(fact -> lines.add("evidence: " + fact.sentence()));
         candidates.forEach(candidate -> lines.add(line(candidate)));
         return lines;
     }
@@ -279,7 +292,7 @@ public final class EventSentences {
     }
 
     private static String fate(boolean deleted) {
-        return deleted ? "is deleted" : "stays on its node";
+        return deleted ? "is deleted" : "is kept on disk";
     }
 
     private static String word(Enum<?> constant) {

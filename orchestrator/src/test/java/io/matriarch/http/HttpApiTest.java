@@ -129,7 +129,7 @@ class HttpApiTest {
         api.clusters.react((cluster, command) -> FakeClusters.refused(new Refusal.AlreadyLeads(TestApi.ONE)));
         var reply = api.post("/v1/clusters/pg-test/switchover", "{\"candidate\":\"pg-test-1\"}");
         assertProblem(reply, 409, "already-leader");
-        assertThat(reply.json().path("detail").asText()).isEqualTo("pg-test-1 leads already");
+        assertThat(reply.json().path("detail").asText()).isEqualTo("pg-test-1 is already the leader");
     }
 
     @Test

@@ -153,7 +153,7 @@ class ApplyPlanTest {
         assertThat(((ApplyPlan.Outcome.Planned) plan).plan().steps().stream().map(PlanStep::sentence))
                 .containsExactly(
                         "orders: rolling restart for shared_buffers: orders-2",
-                        "orders: orders-2: waits for a restart: shared_buffers is still 128MB");
+                        "orders: orders-2: pending restart: shared_buffers is still 128MB");
     }
 
     @Test
@@ -316,7 +316,7 @@ class ApplyPlanTest {
                         .plan().steps().stream().map(PlanStep::sentence))
                 .containsExactly(
                         "orders: change pg_version (18 to 15)",
-                        "orders: orders-1: runs PostgreSQL 15, for lack of the declared version");
+                        "orders: orders-1: running PostgreSQL 15 because the declared version is not installed");
 
         var other = ApplyPlan.of(accepted(ordersWith("pg_version: 17")), current, seen, T0);
         assertThat(((ApplyPlan.Outcome.Contradicted) other).errors())

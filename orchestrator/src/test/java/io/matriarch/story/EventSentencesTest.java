@@ -1,9 +1,16 @@
 package io.matriarch.story;
 
 import static io.matriarch.testing.Scene.aCluster;
+import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.event.InstanceTaskCompleted;
+import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class EventSentencesTest {
@@ -23,5 +30,18 @@ class EventSentencesTest {
                 .getLast();
 
         assertThat(EventSentences.sentence(failover)).contains("possible loss: 768 B known, up to 1.0 MB");
+    }
+
+    @Test
+    void theEndOfATaskNamesItWhenItsStartWasRead() {
+        var backup = new OperationId("op-1");
+        var narrator = new EventNarrator();
+
+        assertThat(narrator.sentence(new InstanceTaskStarted(backup, instance(1), TaskKind.BACKUP_FULL, Instant.EPOCH)))
+                .isEqualTo("full backup of pg-test-1 started");
+        assertThat(narrator.sentence(new InstanceTaskFailed(backup, instance(1), "disk full", Instant.EPOCH)))
+                .isEqualTo("full backup of pg-test-1 failed: disk full");
+        assertThat(narrator.sentence(new InstanceTaskCompleted(new OperationId("op-2"), instance(1), Instant.EPOCH)))
+                .isEqualTo("task of pg-test-1 completed");
     }
 }

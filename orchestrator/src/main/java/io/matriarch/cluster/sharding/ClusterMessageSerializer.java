@@ -51,7 +51,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
             case CommandAnswer.Refused m -> REFUSED;
             case ClusterView m -> VIEW;
             default ->
-                throw new IllegalArgumentException("%s stays within its orchestrator"
+                throw new IllegalArgumentException("%s is a local message and cannot be sent to another orchestrator"
                         .formatted(message.getClass().getName()));
         };
     }
@@ -72,7 +72,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                         default -> message;
                     });
         } catch (IOException impossible) {
-            throw new IllegalArgumentException("cannot write " + manifest(message), impossible);
+            throw new IllegalArgumentException("cannot serialize " + manifest(message), impossible);
         }
     }
 
@@ -92,12 +92,12 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                 case ACCEPTED -> json.readValue(bytes, CommandAnswer.Accepted.class);
                 case REFUSED -> json.readValue(bytes, CommandAnswer.Refused.class);
                 case VIEW -> json.readValue(bytes, ClusterView.class);
-                default -> throw new NotSerializableException("no message is called " + manifest);
+                default -> throw new NotSerializableException("unknown message manifest " + manifest);
             };
         } catch (NotSerializableException unknown) {
             throw unknown;
         } catch (IOException mismatch) {
-            throw new IllegalArgumentException("cannot read " + manifest, mismatch);
+            throw new IllegalArgumentException("cannot deserialize " + manifest, mismatch);
         }
     }
 

@@ -94,7 +94,7 @@ public final class ShardedClusters implements ClusterGateway {
     public CompletionStage<DriftReport> drift(ClusterName cluster) {
         return entity(cluster)
                 .ask(ClusterActor.FindDrift::new, DRIFT_PATIENCE)
-                .exceptionally(_ -> DriftReport.unknown("no answer in time"));
+                .exceptionally(_ -> DriftReport.unknown("the request timed out"));
     }
 
     private CompletionStage<Optional<ClusterView>> look(ClusterName cluster) {

@@ -484,7 +484,7 @@ class BootstrapIT {
             assertThat(leader.query("SELECT setting::bigint * 8 / 1024 FROM pg_settings WHERE name = 'shared_buffers'"))
                     .isEqualTo(Long.toString(Math.max(128, megabytes)));
             assertThat(leader.report().parameters().orElseThrow().sentences())
-                    .containsExactly("goes without nosuchlib, which the host lacks");
+                    .containsExactly("running without nosuchlib: not installed on the host");
         }
     }
 

@@ -116,34 +116,53 @@ public record AgentReport(
     /** What a server suffers from that runs and answers. */
     public enum Ailment {
         /** Commits do not return although nobody but the local disk is waited for. */
-        COMMITS_HANG("commits hang"),
+        COMMITS_HANG("commits are stalled", "commits hang"),
         /** Too few standbys acknowledge. */
-        COMMITS_WAIT("commits wait for standbys"),
+        COMMITS_WAIT("commits are waiting for synchronous standbys", "commits wait for standbys"),
         /** A standby receives WAL and does not apply it. */
-        REPLAY_STANDS_STILL("replay stands still"),
+        REPLAY_STANDS_STILL("WAL replay is stalled", "replay stands still"),
         /** The next WAL may not find room any more. */
-        WAL_DISK_FULL("the disk of its WAL is as good as full"),
+        WAL_DISK_FULL("the WAL disk is almost full", "the disk of its WAL is as good as full"),
         /** Tables cannot grow, or soon cannot. */
-        DATA_DISK_FULL("the disk of its data is as good as full"),
+        DATA_DISK_FULL("the data disk is almost full", "the disk of its data is as good as full"),
         /** Ordinary clients are refused; who is connected goes on. */
-        CONNECTIONS_EXHAUSTED("no connection is left for clients"),
+        CONNECTIONS_EXHAUSTED(
+                "no connection slots are left for clients (max_connections)", "no connection is left for clients"),
         /** There is time to do something about it. */
-        DISK_NEARLY_FULL("its disk is nearly full"),
+        DISK_NEARLY_FULL("free disk space is low", "its disk is nearly full"),
         /** What a standby shows is old, whatever it receives. */
-        FAR_BEHIND("is more than 10 minutes behind"),
+        FAR_BEHIND("replay lag exceeds 10 minutes", "is more than 10 minutes behind"),
         /** A standby that could not take the leader key. */
-        OUT_OF_REACH_OF_ETCD("does not reach etcd, and so could not lead"),
+        OUT_OF_REACH_OF_ETCD(
+                "cannot reach etcd, so it cannot be promoted", "does not reach etcd, and so could not lead"),
         /** Its lease has run out, and others vouch for it. */
-        WITHOUT_ETCD("goes on without etcd: the others confirm that nobody else leads"),
+        WITHOUT_ETCD(
+                "running without etcd: the other members confirm that there is no other primary",
+                "goes on without etcd: the others confirm that nobody else leads"),
         /** An asynchronous primary nears {@code pg_rpo} and cannot record that in etcd. */
-        COMMITS_HELD("commits wait for a standby: replication lag nears pg_rpo, and etcd does not answer"),
+        COMMITS_HELD(
+                "commits are waiting for a standby: replication lag is near pg_rpo and etcd is unreachable",
+                "commits wait for a standby: replication lag nears pg_rpo, and etcd does not answer"),
         /** An asynchronous primary has recorded in etcd that its standbys may lack more than {@code pg_rpo}. */
         LAG_ON_RECORD("no promotable standby is safely within pg_rpo: automatic failover would be refused");
 
         private final String words;
 
+        /** The text that journals of earlier releases hold for it. */
+        private final String formerWords;
+
         Ailment(String words) {
+            this(words, words);
+        }
+
+        Ailment(String words, String formerWords) {
             this.words = words;
+            this.formerWords = formerWords;
+        }
+
+        /** Whether {@code recorded}, a text from the journal, names this condition. */
+        public boolean isRecordedAs(String recorded) {
+            return words.equals(recorded) || formerWords.equals(recorded);
         }
 
         /** For people. */

@@ -16,7 +16,7 @@ public record LeaseTimings(Duration ttl, Duration renewEvery, Duration margin) {
         Require.that(ttl.toMillis() % 1000 == 0, "lease ttl %s is not a whole number of seconds", ttl);
         Require.that(
                 renewEvery.plus(margin).compareTo(ttl) < 0,
-                "renewal %s and margin %s leave nothing of the ttl %s",
+                "lease renewal interval %s plus margin %s must be less than the ttl %s",
                 renewEvery,
                 margin,
                 ttl);

@@ -93,20 +93,21 @@ public record ParameterReport(
     /** What the host has to get for the server to be as declared, for people. */
     public Optional<String> lacks() {
         return missing.map(
-                libraries -> "goes without %s, which the host lacks".formatted(String.join(", ", libraries)));
+                libraries -> "running without %s: not installed on the host".formatted(String.join(", ", libraries)));
     }
 
     /** What is not as declared, for people; empty when all is. */
     public List<String> sentences() {
         var sentences = new ArrayList<String>();
-        substitute.ifPresent(
-                version -> sentences.add("runs PostgreSQL %d, for lack of the declared version".formatted(version)));
+        substitute.ifPresent(version -> sentences.add(
+                "running PostgreSQL %d because the declared version is not installed".formatted(version)));
         lacks().ifPresent(sentences::add);
-        refused.forEach((name, why) -> sentences.add("PostgreSQL refuses the declared %s: %s".formatted(name, why)));
+        refused.forEach((name, why) -> sentences.add("PostgreSQL rejects the declared %s: %s".formatted(name, why)));
         pending.forEach((name, value) ->
-                sentences.add("waits for a restart: %s is still %s".formatted(name, value.isEmpty() ? "''" : value)));
+                sentences.add("pending restart: %s is still %s".formatted(name, value.isEmpty() ? "''" : value)));
         if (!held.isEmpty()) {
-            sentences.add("keeps %s until the leader has been restarted".formatted(String.join(", ", held)));
+            sentences.add("the change of %s is deferred until the primary has been restarted"
+                    .formatted(String.join(", ", held)));
         }
         altered.ifPresent(sentences::addAll);
         slots.map(SlotReport::sentences).ifPresent(sentences::addAll);

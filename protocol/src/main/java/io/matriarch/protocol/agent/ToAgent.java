@@ -57,7 +57,7 @@ public sealed interface ToAgent {
         public Perform {
             Require.that(
                     (work == Work.RESTORE) == restoration.isPresent(),
-                    "a restore says what to make, and nothing else does: %s",
+                    "a recovery target is required for a restore and not allowed for other tasks: %s",
                     work);
         }
 

@@ -88,8 +88,8 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
                 "; ",
                 inForce().stream()
                         .map(set -> set.isEmpty()
-                                ? "no standby has had to acknowledge yet, so none is known to have everything"
-                                : "of %d standbys (%s) %d acknowledge each write, so n-k+1 = %d have to pledge, and %d can"
+                                ? "no standby has been synchronous yet, so none is known to have every commit"
+                                : "of %d synchronous standbys (%s), %d must acknowledge each commit, so n-k+1 = %d must detach; %d can"
                                         .formatted(
                                                 set.standbys().size(),
                                                 names(set),

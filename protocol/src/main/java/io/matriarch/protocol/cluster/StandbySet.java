@@ -27,7 +27,7 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
                 standbys.isEmpty()
                         ? acknowledgements == 0
                         : acknowledgements >= 1 && acknowledgements <= standbys.size(),
-                "%s acknowledgements of %s standbys make no quorum",
+                "invalid quorum: %s acknowledgements from %s standbys",
                 acknowledgements,
                 standbys.size());
     }
@@ -86,7 +86,7 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
     @Override
     public String toString() {
         return isEmpty()
-                ? "nobody"
+                ? "none"
                 : "any %d of %s"
                         .formatted(
                                 acknowledgements,

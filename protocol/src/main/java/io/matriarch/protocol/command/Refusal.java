@@ -47,20 +47,20 @@ public sealed interface Refusal {
     /** The reason for people, with names and values. */
     default String sentence() {
         return switch (this) {
-            case NoSuchCluster r -> "there is no cluster %s".formatted(r.cluster());
+            case NoSuchCluster r -> "cluster %s does not exist".formatted(r.cluster());
             case NoSuchInstance r -> "cluster %s has no instance %s".formatted(r.cluster(), r.instance());
-            case AlreadyDeclared r -> "%s is an instance already".formatted(r.instance());
+            case AlreadyDeclared r -> "instance %s already exists".formatted(r.instance());
             case NotReady r -> "cluster %s is not ready: %s".formatted(r.cluster(), r.what());
             case Busy r ->
-                "%s (operation %s) is under way; try again when it has ended".formatted(r.what(), r.operation());
-            case NoCandidate r -> "no instance may lead: %s".formatted(String.join("; ", r.reasons()));
-            case AlreadyLeads r -> "%s leads already".formatted(r.instance());
-            case LeadsTheCluster r -> "%s leads the cluster; switch over first".formatted(r.instance());
+                "%s (operation %s) is in progress; try again when it has finished".formatted(r.what(), r.operation());
+            case NoCandidate r -> "no instance is eligible for promotion: %s".formatted(String.join("; ", r.reasons()));
+            case AlreadyLeads r -> "%s is already the leader".formatted(r.instance());
+            case LeadsTheCluster r -> "%s is the leader; switch over first".formatted(r.instance());
             case NothingToDo r -> r.why();
             case Unfenced r -> "%s may still accept writes: %s".formatted(r.leader(), r.why());
             case Contradiction r -> String.join("; ", r.reasons());
             case Guarded r ->
-                "the data of %s are guarded: apply it with pg_safeguard: false first, or leave them on the nodes"
+                "pg_safeguard protects the data of %s: apply the inventory with pg_safeguard: false first, or omit --delete-data"
                         .formatted(r.cluster());
         };
     }

@@ -59,7 +59,7 @@ public sealed interface Evidence {
     record AgentUnreachable(InstanceId instance, Duration silence, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return "nothing was heard from the agent of %s for %d ms".formatted(instance, silence.toMillis());
+            return "no report from the agent of %s for %d ms".formatted(instance, silence.toMillis());
         }
     }
 
@@ -83,7 +83,8 @@ public sealed interface Evidence {
     record LeaderKeyUnknown(Duration silence, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return "etcd has not answered for %d ms, so nobody knows who holds the lease".formatted(silence.toMillis());
+            return "etcd has been unreachable for %d ms, so the holder of the leader key is unknown"
+                    .formatted(silence.toMillis());
         }
     }
 
@@ -99,7 +100,7 @@ public sealed interface Evidence {
     record StandbyCutOff(InstanceId standby, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return "%s receives nothing from the leader any more, last at %s".formatted(standby, received);
+            return "%s no longer receives WAL from the leader, received up to %s".formatted(standby, received);
         }
     }
 
@@ -107,7 +108,7 @@ public sealed interface Evidence {
     record StandbyUnheard(InstanceId standby, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return "%s has what the leader sent, up to %s, and the leader does not hear that"
+            return "%s has received WAL up to %s, but its acknowledgements do not reach the primary"
                     .formatted(standby, received);
         }
     }
@@ -138,7 +139,7 @@ public sealed interface Evidence {
     record Pledged(InstanceId standby, Epoch epoch, Lsn received, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return "%s has pledged epoch %s and acknowledges nothing older, received up to %s"
+            return "%s has persisted epoch %s and detached from the old primary, received up to %s"
                     .formatted(standby, epoch, received);
         }
     }
@@ -147,7 +148,7 @@ public sealed interface Evidence {
     record FencedOverSsh(InstanceId instance, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return "PostgreSQL of %s was killed over SSH and no process of it is left".formatted(instance);
+            return "PostgreSQL on %s was killed over SSH and all of its processes have exited".formatted(instance);
         }
     }
 
@@ -155,7 +156,7 @@ public sealed interface Evidence {
     record OrderedByOperator(boolean forced, Instant seenAt) implements Evidence {
         @Override
         public String sentence() {
-            return forced ? "an operator forced it" : "an operator ordered it";
+            return forced ? "forced by an operator" : "requested by an operator";
         }
     }
 }

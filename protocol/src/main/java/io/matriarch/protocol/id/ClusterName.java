@@ -16,7 +16,7 @@ public record ClusterName(@JsonValue String value) implements Comparable<Cluster
 
     /** The rule in words, for error messages. */
     public static final String RULE_IN_WORDS =
-            "a cluster name has 1 to 63 of the characters a-z A-Z 0-9 and -, no dot, and no - at either end";
+            "a cluster name must be 1 to 63 characters of a-z, A-Z, 0-9 and -, with no dot and no - at either end";
 
     @JsonCreator
     public ClusterName {

@@ -15,8 +15,10 @@ public record DatabaseName(@JsonValue String value) implements Comparable<Databa
     @JsonCreator
     public DatabaseName {
         var bytes = value.getBytes(StandardCharsets.UTF_8).length;
-        Require.that(bytes >= 1 && bytes <= 63, "'%s': a database name has 1 to 63 bytes", value);
-        Require.that(value.chars().noneMatch(Character::isISOControl), "a database name has no control characters");
+        Require.that(bytes >= 1 && bytes <= 63, "'%s': a database name must be 1 to 63 bytes long", value);
+        Require.that(
+                value.chars().noneMatch(Character::isISOControl),
+                "a database name must not contain control characters");
     }
 
     @Override

@@ -17,7 +17,12 @@ public record InstanceId(ClusterName cluster, int seq) implements Comparable<Ins
 
     public InstanceId {
         Require.that(seq >= 0, "sequence number %s of an instance of %s is negative", seq, cluster);
-        Require.that(seq <= MOST_SEQ, "sequence number %s of an instance of %s is above %s", seq, cluster, MOST_SEQ);
+        Require.that(
+                seq <= MOST_SEQ,
+                "sequence number %s of an instance of %s exceeds the maximum of %s",
+                seq,
+                cluster,
+                MOST_SEQ);
     }
 
     /**
@@ -30,7 +35,7 @@ public record InstanceId(ClusterName cluster, int seq) implements Comparable<Ins
         var hyphen = text.lastIndexOf('-');
         Require.that(
                 hyphen > 0 && text.substring(hyphen + 1).matches("0|[1-9][0-9]{0,8}"),
-                "'%s': an instance name is <cluster>-<seq>, such as pg-test-1",
+                "'%s': an instance name must be <cluster>-<seq>, such as pg-test-1",
                 text);
         return new InstanceId(new ClusterName(text.substring(0, hyphen)), Integer.parseInt(text.substring(hyphen + 1)));
     }

@@ -22,7 +22,10 @@ public record Lsn(long value) implements Comparable<Lsn> {
      */
     @JsonCreator
     public static Lsn parse(String text) {
-        Require.that(text.matches("[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}"), "'%s': an LSN looks like 16/B374D848", text);
+        Require.that(
+                text.matches("[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}"),
+                "'%s' is not a valid LSN; expected a value such as 16/B374D848",
+                text);
         var slash = text.indexOf('/');
         var high = Long.parseLong(text.substring(0, slash), 16);
         var low = Long.parseLong(text.substring(slash + 1), 16);

@@ -15,7 +15,7 @@ public record NodeAddress(@JsonValue String value) implements Comparable<NodeAdd
 
     @JsonCreator
     public NodeAddress {
-        Require.that(isLiteral(value), "'%s': a node is identified by an IP address, such as 10.10.10.11", value);
+        Require.that(isLiteral(value), "'%s': a node address must be an IP address, such as 10.10.10.11", value);
     }
 
     private static boolean isLiteral(String text) {

@@ -13,7 +13,10 @@ public record OperationId(@JsonValue String value) {
 
     @JsonCreator
     public OperationId {
-        Require.that(value.matches("[A-Za-z0-9-]{1,64}"), "'%s': an operation id has 1 to 64 of A-Z a-z 0-9 -", value);
+        Require.that(
+                value.matches("[A-Za-z0-9-]{1,64}"),
+                "'%s': an operation id must be 1 to 64 characters of A-Z, a-z, 0-9 and -",
+                value);
     }
 
     @Override

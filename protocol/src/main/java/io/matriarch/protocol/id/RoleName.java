@@ -15,8 +15,9 @@ public record RoleName(@JsonValue String value) implements Comparable<RoleName> 
     @JsonCreator
     public RoleName {
         var bytes = value.getBytes(StandardCharsets.UTF_8).length;
-        Require.that(bytes >= 1 && bytes <= 63, "'%s': a role name has 1 to 63 bytes", value);
-        Require.that(value.chars().noneMatch(Character::isISOControl), "a role name has no control characters");
+        Require.that(bytes >= 1 && bytes <= 63, "'%s': a role name must be 1 to 63 bytes long", value);
+        Require.that(
+                value.chars().noneMatch(Character::isISOControl), "a role name must not contain control characters");
     }
 
     @Override

@@ -13,14 +13,14 @@ import io.matriarch.protocol.Require;
 public record ServiceName(ClusterName cluster, String suffix) {
 
     public ServiceName {
-        Require.that(suffix.matches("[a-zA-Z0-9_]{1,63}"), "'%s': the suffix of a service is a single word", suffix);
+        Require.that(suffix.matches("[a-zA-Z0-9_]{1,63}"), "'%s': a service suffix must be a single word", suffix);
     }
 
     /** Reads {@code pg-test-primary}. */
     @JsonCreator
     public static ServiceName parse(String text) {
         var hyphen = text.lastIndexOf('-');
-        Require.that(hyphen > 0, "'%s': a service name is <cluster>-<suffix>, such as pg-test-primary", text);
+        Require.that(hyphen > 0, "'%s': a service name must be <cluster>-<suffix>, such as pg-test-primary", text);
         return new ServiceName(new ClusterName(text.substring(0, hyphen)), text.substring(hyphen + 1));
     }
 

@@ -13,7 +13,7 @@ public record SystemIdentifier(@JsonValue String value) {
 
     @JsonCreator
     public SystemIdentifier {
-        Require.that(value.matches("[0-9]{1,20}"), "'%s': a system identifier is a number", value);
+        Require.that(value.matches("[0-9]{1,20}"), "'%s': a system identifier must be a number", value);
     }
 
     @Override

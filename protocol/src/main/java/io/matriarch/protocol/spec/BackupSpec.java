@@ -30,7 +30,7 @@ public record BackupSpec(
     public static final BackupSpec LOCAL = new BackupSpec(Optional.empty(), 2, false);
 
     public BackupSpec {
-        Require.that(retainedFull > 0, "retention_full %s keeps nothing", retainedFull);
+        Require.that(retainedFull > 0, "retention_full must be at least 1, not %s", retainedFull);
     }
 
     /** A repository on the nodes. */

@@ -58,8 +58,8 @@ public record ClusterSettings(
     public static final long DEFAULT_RPO_BYTES = 1_048_576;
 
     public ClusterSettings {
-        Require.that(rto.isPositive(), "pg_rto %s is not positive", rto);
-        Require.that(rpoBytes >= 0, "pg_rpo %s is negative", rpoBytes);
+        Require.that(rto.isPositive(), "pg_rto must be positive, not %s", rto);
+        Require.that(rpoBytes >= 0, "pg_rpo must be 0 or more, not %s", rpoBytes);
         parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
         roles = List.copyOf(roles);
         databases = List.copyOf(databases);

@@ -22,7 +22,7 @@ public record ClusterSpec(ClusterName name, ClusterSettings settings, List<Insta
         var ids = new HashSet<>();
         var addresses = new HashSet<>();
         for (var instance : instances) {
-            Require.that(instance.id().cluster().equals(name), "%s is no instance of %s", instance.id(), name);
+            Require.that(instance.id().cluster().equals(name), "%s is not an instance of %s", instance.id(), name);
             Require.that(ids.add(instance.id()), "%s is declared twice", instance.id());
             Require.that(
                     addresses.add(instance.address()), "node %s is declared twice in %s", instance.address(), name);
@@ -30,7 +30,11 @@ public record ClusterSpec(ClusterName name, ClusterSettings settings, List<Insta
         var primaries = instances.stream()
                 .filter(instance -> instance.role() == DeclaredRole.PRIMARY)
                 .count();
-        Require.that(primaries == 1, "%s declares %s primaries; exactly one starts as primary", name, primaries);
+        Require.that(
+                primaries == 1,
+                "%s declares %s primaries; exactly one instance must be declared primary",
+                name,
+                primaries);
     }
 
     /** The instance that leads at the start. */

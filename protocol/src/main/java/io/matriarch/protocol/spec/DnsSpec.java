@@ -28,7 +28,12 @@ public record DnsSpec(String suffix, Target target, Optional<NodeAddress> fixed)
 
     public DnsSpec {
         Require.that(
-                suffix.isEmpty() || suffix.matches("(\\.[a-zA-Z0-9-]{1,63})+"), "'%s' is no suffix of names", suffix);
-        Require.that(fixed.isPresent() == (target == Target.FIXED), "%s has an address, or should have one", target);
+                suffix.isEmpty() || suffix.matches("(\\.[a-zA-Z0-9-]{1,63})+"),
+                "'%s' is not a valid DNS suffix; expected a value such as .example.com",
+                suffix);
+        Require.that(
+                fixed.isPresent() == (target == Target.FIXED),
+                "DNS target %s: an address is required for a fixed target and not allowed for any other",
+                target);
     }
 }

@@ -20,8 +20,8 @@ public record HostLine(NodeAddress address, List<String> names) {
 
     public HostLine {
         names = List.copyOf(names);
-        Require.that(!names.isEmpty(), "%s has no name", address);
-        names.forEach(name -> Require.that(isName(name), "'%s' is no name of a host", name));
+        Require.that(!names.isEmpty(), "the hosts entry for %s has no host name", address);
+        names.forEach(name -> Require.that(isName(name), "'%s' is not a valid host name", name));
     }
 
     /** Whether a host may be called that. */

@@ -25,7 +25,7 @@ public record ListenSpec(List<String> addresses) {
     private static final List<String> WORDS = List.of(ALL, OWN, VIRTUAL, LOOPBACK);
 
     public ListenSpec {
-        Require.that(!addresses.isEmpty(), "%s are no addresses", addresses);
+        Require.that(!addresses.isEmpty(), "at least one listen address is required, got %s", addresses);
         addresses = addresses.stream()
                 .map(address -> WORDS.contains(address) ? address : new NodeAddress(address).value())
                 .toList();

@@ -47,23 +47,24 @@ public sealed interface RecoveryTarget {
             case "lsn" -> new Position(Lsn.parse(needed(kind, value)));
             case "xid" -> {
                 var xid = needed(kind, value);
-                Require.that(xid.matches("\\d{1,10}"), "transaction '%s' is no number", xid);
+                Require.that(xid.matches("\\d{1,10}"), "transaction ID '%s' is not a number", xid);
                 yield new Transaction(Long.parseLong(xid));
             }
             case "name" -> new RestorePoint(needed(kind, value));
             case "immediate", "latest" -> {
-                Require.that(value.isEmpty(), "%s needs no target", kind);
+                Require.that(value.isEmpty(), "recovery type %s does not take a target", kind);
                 yield kind.equals("latest") ? new EndOfWal() : new EndOfBackup();
             }
             default ->
                 throw new IllegalArgumentException(
-                        "'%s' is none of time, lsn, xid, name, immediate, latest".formatted(kind));
+                        "unknown recovery target type '%s'; expected time, lsn, xid, name, immediate or latest"
+                                .formatted(kind));
         };
     }
 
     private static String needed(
             String kind, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> value) {
-        return value.orElseThrow(() -> new IllegalArgumentException(kind + " needs a target"));
+        return value.orElseThrow(() -> new IllegalArgumentException(kind + " requires a target"));
     }
 
     private static Instant time(String text) {
@@ -72,7 +73,7 @@ public sealed interface RecoveryTarget {
                     .toInstant();
         } catch (DateTimeParseException wrong) {
             throw new IllegalArgumentException(
-                    "'%s' is no time with its zone, such as 2026-01-02 03:04:05+00".formatted(text), wrong);
+                    "'%s' is not a timestamp with time zone, such as 2026-01-02 03:04:05+00".formatted(text), wrong);
         }
     }
 
@@ -102,7 +103,10 @@ public sealed interface RecoveryTarget {
     record Transaction(long xid) implements RecoveryTarget {
         public Transaction {
             Require.that(
-                    xid >= 3 && xid <= 0xFFFF_FFFFL, "transaction %s is not a number from 3 to %s", xid, 0xFFFF_FFFFL);
+                    xid >= 3 && xid <= 0xFFFF_FFFFL,
+                    "transaction ID %s must be a number from 3 to %s",
+                    xid,
+                    0xFFFF_FFFFL);
         }
     }
 
@@ -111,7 +115,7 @@ public sealed interface RecoveryTarget {
         public RestorePoint {
             Require.that(
                     name.matches("[^'\\\\\\p{Cntrl}]{1,63}"),
-                    "restore point '%s' has no 1 to 63 characters, or a quote, a backslash or a control character",
+                    "restore point '%s' must be 1 to 63 characters without quotes, backslashes or control characters",
                     name);
         }
     }

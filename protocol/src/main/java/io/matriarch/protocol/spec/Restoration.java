@@ -21,14 +21,14 @@ public record Restoration(
     public Restoration {
         Require.that(
                 backup.isEmpty() || backup.get().matches("\\d{8}-\\d{6}F(_\\d{8}-\\d{6}[DI])?"),
-                "'%s' is no label of a backup, such as 20260102-030405F",
+                "'%s' is not a backup label, such as 20260102-030405F",
                 backup.orElse(""));
         Require.that(
                 !exclusive
                         || target instanceof RecoveryTarget.Moment
                         || target instanceof RecoveryTarget.Position
                         || target instanceof RecoveryTarget.Transaction,
-                "nothing lies just before %s",
+                "an exclusive recovery target must be a time, an LSN or a transaction ID, not %s",
                 target.sentence());
     }
 

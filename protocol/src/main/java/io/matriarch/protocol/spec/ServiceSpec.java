@@ -37,7 +37,7 @@ public record ServiceSpec(
     public static final int USUAL_CONNECTIONS = 5000;
 
     public ServiceSpec {
-        Require.that(suffix.matches("[a-zA-Z0-9_-]{1,63}"), "'%s': the suffix of a service is a single word", suffix);
-        Require.that(check.matches("/[!-~]*"), "'%s': a check is the path of a URL", check);
+        Require.that(suffix.matches("[a-zA-Z0-9_-]{1,63}"), "'%s': a service suffix must be a single word", suffix);
+        Require.that(check.matches("/[!-~]*"), "'%s': a health check must be a URL path, such as /primary", check);
     }
 }

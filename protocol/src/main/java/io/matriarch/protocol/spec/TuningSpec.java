@@ -35,6 +35,9 @@ public record TuningSpec(Kind kind, double bufferShare) {
     }
 
     public TuningSpec {
-        Require.that(bufferShare > 0 && bufferShare < 1, "a share of %s is not between 0 and 1", bufferShare);
+        Require.that(
+                bufferShare > 0 && bufferShare < 1,
+                "the shared buffer ratio must be between 0 and 1, not %s",
+                bufferShare);
     }
 }

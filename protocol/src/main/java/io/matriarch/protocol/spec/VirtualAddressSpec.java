@@ -13,12 +13,15 @@ import java.util.Optional;
 public record VirtualAddressSpec(NodeAddress address, int prefixLength, Optional<String> networkInterface) {
 
     public VirtualAddressSpec {
-        Require.that(prefixLength >= 0 && prefixLength <= 128, "no network has %s bits", prefixLength);
+        Require.that(
+                prefixLength >= 0 && prefixLength <= 128,
+                "the prefix length of a virtual IP must be 0 to 128, not %s",
+                prefixLength);
         Require.that(
                 networkInterface
                         .filter(name -> !name.matches("[A-Za-z0-9_.@:-]{1,15}"))
                         .isEmpty(),
-                "'%s' is no name of a network interface",
+                "'%s' is not a valid network interface name",
                 networkInterface.orElse(""));
     }
 

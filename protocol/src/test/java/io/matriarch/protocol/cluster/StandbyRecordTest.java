@@ -73,7 +73,7 @@ class StandbyRecordTest {
         var record = StandbyRecord.settled(FIRST, StandbySet.NONE).towards(TWO_AND_THREE, LEADER);
 
         assertThat(record.isRevokedBy(ids(2, 3))).isFalse();
-        assertThat(record.arithmetic(ids(2, 3))).contains("no standby has had to acknowledge yet");
+        assertThat(record.arithmetic(ids(2, 3))).contains("no standby has been synchronous yet");
     }
 
     @Test
@@ -97,8 +97,7 @@ class StandbyRecordTest {
     void saysHowManyPledgesAreNeededAndHowManyThereAre() {
         assertThat(StandbyRecord.settled(FIRST, set(2, 3, 4)).arithmetic(ids(3)))
                 .isEqualTo(
-                        "of 3 standbys (herd-2, herd-3, herd-4) 2 acknowledge each write, so n-k+1 = 2 have to pledge,"
-                                + " and 1 can");
+                        "of 3 synchronous standbys (herd-2, herd-3, herd-4), 2 must acknowledge each commit, so n-k+1 = 2 must detach; 1 can");
     }
 
     private static StandbySet set(int... seqs) {

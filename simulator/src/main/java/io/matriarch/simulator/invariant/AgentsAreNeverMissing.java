@@ -67,7 +67,7 @@ final class AgentsAreNeverMissing implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "the agent of %s has ended, and nobody has started another for %d s"
+                    "the agent of %s exited and was not restarted for %d s"
                             .formatted(instance, SOON_NANOS / 1_000_000_000));
         }
         return true;

@@ -91,7 +91,7 @@ final class AllIsWellInTheEnd implements Checker {
             verdicts.violated(
                     Invariant.NO_FLAPPING,
                     atNanos,
-                    "all had been well and quiet for %d s, and then: %s"
+                    "unexpected activity after the cluster had been healthy and idle for %d s: %s"
                             .formatted((atNanos - lastStirNanos) / 1_000_000_000, happening));
         }
         lastStirNanos = atNanos;
@@ -162,11 +162,12 @@ final class AllIsWellInTheEnd implements Checker {
             truth.view().ifPresent(view -> ofTheList(atNanos, view, complaints));
             streaming.stream()
                     .filter(truth::hasLeftover)
-                    .forEach(id -> complaints.add("%s keeps the data that its copy has replaced".formatted(id)));
+                    .forEach(id -> complaints.add(
+                            "%s still keeps the old data directory that its clone replaced".formatted(id)));
             state.instances().keySet().forEach(id -> ofTheSlots(id, state, truth, complaints));
             ofThePace((atNanos - lastStirNanos) / 1e9, complaints);
             complaints.forEach(what -> verdicts.violated(
-                    Invariant.CONVERGES_AFTER_HEALING, atNanos, "all is well and has been for long, and " + what));
+                    Invariant.CONVERGES_AFTER_HEALING, atNanos, "long after the cluster became healthy, " + what));
         }
     }
 
@@ -177,21 +178,22 @@ final class AllIsWellInTheEnd implements Checker {
                 .sorted()
                 .toList();
         if (!truth.slots(id).equals(others)) {
-            complaints.add("%s has replication slots %s, and not %s".formatted(id, truth.slots(id), others));
+            complaints.add("%s has replication slots %s, expected %s".formatted(id, truth.slots(id), others));
         }
         if (!truth.slotsOfTheAbsent(id).isEmpty()) {
-            complaints.add("%s keeps WAL by %s, and nobody streams by them".formatted(id, truth.slotsOfTheAbsent(id)));
+            complaints.add(
+                    "%s retains WAL for the inactive replication slots %s".formatted(id, truth.slotsOfTheAbsent(id)));
         }
     }
 
     private void ofThePace(double seconds, List<String> complaints) {
         reports.forEach((instance, times) -> {
             if (times < LEAST_REPORTS_A_SECOND * seconds - 1 || times > MOST_REPORTS_A_SECOND * seconds + 1) {
-                complaints.add("%s has reported %d times in %.0f s".formatted(instance, times, seconds));
+                complaints.add("%s sent %d reports in %.0f s".formatted(instance, times, seconds));
             }
         });
         if (orders > (1 + seconds * MOST_ORDERS_A_SECOND) * reports.size()) {
-            complaints.add("agents were told something %d times in %.0f s".formatted(orders, seconds));
+            complaints.add("agents received %d messages in %.0f s".formatted(orders, seconds));
         }
     }
 
@@ -199,18 +201,18 @@ final class AllIsWellInTheEnd implements Checker {
     private void ofTheTimeline(Leadership leader, Truth truth, List<String> complaints) {
         truth.timeline(leader.instance())
                 .filter(own -> scene.outside().isEmpty() && !own.equals(leader.timeline()))
-                .ifPresent(own -> complaints.add("%s writes timeline %s, and by the journal timeline %s"
+                .ifPresent(own -> complaints.add("%s is on timeline %s, but the journal records timeline %s"
                         .formatted(leader.instance(), own, leader.timeline())));
     }
 
     private void ofTheJournal(ClusterState state, Leadership leader, List<String> complaints) {
         for (var instance : state.instances().values()) {
             if (!leader.instance().equals(instance.id()) && instance.membership() != Membership.JOINED) {
-                complaints.add("%s has not joined by the journal".formatted(instance.id()));
+                complaints.add("%s has not joined according to the journal".formatted(instance.id()));
             }
-            instance.ailment().ifPresent(what -> complaints.add("%s suffers: %s".formatted(instance.id(), what)));
+            instance.ailment().ifPresent(what -> complaints.add("%s is unhealthy: %s".formatted(instance.id(), what)));
         }
-        state.standstill().ifPresent(standstill -> complaints.add("there is a standstill: " + standstill));
+        state.standstill().ifPresent(standstill -> complaints.add("failover is blocked: " + standstill));
         if (state.settings().rpoBytes() == 0 && scene.outside().isEmpty()) {
             ofTheCount(state, leader, complaints);
         }
@@ -228,7 +230,7 @@ final class AllIsWellInTheEnd implements Checker {
                 || !record.former().isEmpty()
                 || !List.copyOf(record.current().standbys()).equals(others)
                 || record.current().acknowledgements() != (others.size() + 1) / 2) {
-            complaints.add("writes of %s are acknowledged by %s".formatted(leader, record));
+            complaints.add("unexpected synchronous standby set of %s: %s".formatted(leader, record));
         }
     }
 
@@ -236,7 +238,7 @@ final class AllIsWellInTheEnd implements Checker {
         var mayWait =
                 scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.ParametersChanged);
         var epoch = view.state().epoch();
-        var from = scene.outside().map(server -> "follows " + server);
+        var from = scene.outside().map(server -> "upstream " + server);
         for (var row : view.rows()) {
             var leads = view.state().isLedBy(row.instance());
             var note = leads ? from : Optional.<String>empty();
@@ -247,7 +249,7 @@ final class AllIsWellInTheEnd implements Checker {
                             && !mayWait
                             && !(row.note().equals(Optional.of("converge")) && isAtItsSlots(atNanos, row.instance()))
                             && !(leads && view.state().paused()))) {
-                complaints.add("it is listed so: " + row);
+                complaints.add("unexpected row in the instance list: " + row);
             }
         }
     }

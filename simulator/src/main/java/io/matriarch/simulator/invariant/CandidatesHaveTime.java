@@ -77,11 +77,13 @@ final class CandidatesHaveTime implements Checker {
         }
         if (leadsSince(state, candidate.get()) < decisions.lastNanos() - SAID_NANOS
                 && canSay(atNanos, candidate.get())) {
-            violated(atNanos, "%s is given up, and leads".formatted(candidate.get()));
+            violated(
+                    atNanos,
+                    "the failover to %s was aborted although it is already the leader".formatted(candidate.get()));
         } else if (hasJustBegun(writer) && !state.isQuorum() && isAlone(state, candidate.get())) {
             violated(
                     atNanos,
-                    "%s is given up by %s, which has just begun, and nobody else is in the way"
+                    "the failover to %s was aborted by %s, which had just started, although there was no competing candidate"
                             .formatted(candidate.get(), writer));
         }
     }

@@ -106,7 +106,7 @@ final class ChangesAreTimedRight implements Checker {
         if (!named.equals(known)) {
             violated(
                     atNanos,
-                    "the leader was last well and then suspected at %s, and its replacement says at %s"
+                    "the leader was last healthy and then suspected at %s, but the failover records %s"
                             .formatted(known, named));
         }
         begin(operation, named);
@@ -126,7 +126,7 @@ final class ChangesAreTimedRight implements Checker {
             lasted.add(new PhaseDuration(names.get(part), duration.isNegative() ? Duration.ZERO : duration));
         }
         if (!told.equals(lasted)) {
-            violated(atNanos, "a change of leader lasted %s, and says %s".formatted(lasted, told));
+            violated(atNanos, "a leader change lasted %s, but its event records %s".formatted(lasted, told));
         }
     }
 
@@ -145,7 +145,7 @@ final class ChangesAreTimedRight implements Checker {
         if (!isSo && !isDisturbed(atNanos)) {
             violated(
                     atNanos,
-                    "%s is suspected, and was last well at another time than %s"
+                    "%s is suspected, but it was not last healthy at the recorded time %s"
                             .formatted(suspected.leader(), suspected.lastWellAt()));
         }
     }
@@ -157,7 +157,7 @@ final class ChangesAreTimedRight implements Checker {
                     && !isDisturbed(atNanos)) {
                 violated(
                         atNanos,
-                        "PostgreSQL of %s is said to have ended at %s, and was well after that"
+                        "PostgreSQL on %s is recorded as stopped at %s, but was healthy after that"
                                 .formatted(instance, seenAt));
             }
         }

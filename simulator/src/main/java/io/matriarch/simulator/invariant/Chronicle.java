@@ -203,16 +203,18 @@ final class Chronicle {
     Optional<String> complaint(ClusterState state) {
         var leadership = state.leader();
         return differs("the leader", leadership.map(Leadership::instance), leader)
-                .or(() -> differs("its timeline", leadership.map(Leadership::timeline), timeline))
-                .or(() -> differs("its epoch", leadership.map(Leadership::epoch).orElse(Epoch.NONE), epoch))
-                .or(() -> differs("what it began with", leadership.flatMap(Leadership::begins), begins))
+                .or(() -> differs("the leader's timeline", leadership.map(Leadership::timeline), timeline))
+                .or(() -> differs(
+                        "the leader's epoch", leadership.map(Leadership::epoch).orElse(Epoch.NONE), epoch))
+                .or(() -> differs("the leader's starting WAL position", leadership.flatMap(Leadership::begins), begins))
                 .or(() -> differs("the last epoch", state.epoch(), highest))
-                .or(() -> differs("that it is paused", state.paused(), paused))
-                .or(() -> differs("the change under way", state.change().map(LeadershipChange::operation), change))
-                .or(() -> differs("that there is a suspicion", state.suspicion().isPresent(), suspected))
-                .or(() -> differs("who was tried in vain", tried(state), triedInVain))
-                .or(() -> differs("whose acknowledgements count", state.standbys(), counted))
-                .or(() -> differs("who has joined", memberships(state), members));
+                .or(() -> differs("the pause flag", state.paused(), paused))
+                .or(() -> differs(
+                        "the leader change in progress", state.change().map(LeadershipChange::operation), change))
+                .or(() -> differs("the suspicion flag", state.suspicion().isPresent(), suspected))
+                .or(() -> differs("the list of failed candidates", tried(state), triedInVain))
+                .or(() -> differs("the synchronous standby set", state.standbys(), counted))
+                .or(() -> differs("the set of joined instances", memberships(state), members));
     }
 
     private static List<InstanceId> tried(ClusterState state) {
@@ -230,6 +232,6 @@ final class Chronicle {
     private static Optional<String> differs(String what, Object has, Object says) {
         return Objects.equals(has, says)
                 ? Optional.empty()
-                : Optional.of("%s is %s by the state, and %s by the events".formatted(what, has, says));
+                : Optional.of("%s is %s in the state, but %s according to the events".formatted(what, has, says));
     }
 }

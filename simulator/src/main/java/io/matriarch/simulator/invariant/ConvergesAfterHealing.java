@@ -53,7 +53,7 @@ final class ConvergesAfterHealing implements Checker {
         if (scene.outside().isPresent()) {
             complaintsOfAStandby(writable, truth).forEach(what -> violated(atNanos, what));
         } else if (writable.size() != 1) {
-            violated(atNanos, "writable are %s".formatted(writable));
+            violated(atNanos, "expected exactly one writable instance, found %s".formatted(writable));
         } else {
             complaints(atNanos, writable.getFirst(), truth).forEach(what -> violated(atNanos, what));
         }
@@ -64,14 +64,14 @@ final class ConvergesAfterHealing implements Checker {
                 .filter(id -> truth.holder().filter(id.value()::equals).isPresent())
                 .findFirst();
         if (!writable.isEmpty() || leader.isEmpty()) {
-            return List.of("in a standby cluster writable are %s, and the leader key is held by %s"
-                    .formatted(writable, truth.holder().orElse("nobody")));
+            return List.of("in a standby cluster the writable instances are %s, and the leader key is held by %s"
+                    .formatted(writable, truth.holder().orElse("no instance")));
         }
         var complaints = ofFollowers(leader.get(), truth);
         var upstream = truth.upstream(leader.get());
         if (upstream.filter(server -> !truth.instances().contains(server)).isEmpty()) {
-            complaints.add("%s leads a standby cluster, and streams from %s"
-                    .formatted(leader.get(), upstream.map(InstanceId::value).orElse("nobody")));
+            complaints.add("standby leader %s streams from %s instead of the upstream"
+                    .formatted(leader.get(), upstream.map(InstanceId::value).orElse("no instance")));
         }
         return complaints;
     }
@@ -79,11 +79,11 @@ final class ConvergesAfterHealing implements Checker {
     private List<String> complaints(long atNanos, InstanceId primary, Truth truth) {
         var complaints = ofFollowers(primary, truth);
         if (truth.holder().filter(primary.value()::equals).isEmpty()) {
-            complaints.add("%s is writable, and the leader key is held by %s"
-                    .formatted(primary, truth.holder().orElse("nobody")));
+            complaints.add("%s is writable, but the leader key is held by %s"
+                    .formatted(primary, truth.holder().orElse("no instance")));
         }
         if (atNanos - lastNanos > WRITTEN_WITHIN_NANOS || !primary.equals(lastBy)) {
-            complaints.add("%s is writable, and the last write was acknowledged by %s %d ms ago"
+            complaints.add("%s is writable, but the last write was acknowledged by %s %d ms ago"
                     .formatted(primary, lastBy, (atNanos - lastNanos) / 1_000_000));
         }
         return complaints;
@@ -94,9 +94,9 @@ final class ConvergesAfterHealing implements Checker {
         var complaints = new ArrayList<String>();
         var view = truth.view();
         if (view.isEmpty()) {
-            complaints.add("no orchestrator answers");
+            complaints.add("no orchestrator is reachable");
         } else if (!view.get().state().isLedBy(leader)) {
-            complaints.add("%s leads, and the journal says that the leader is %s"
+            complaints.add("%s is the leader, but the journal records %s"
                     .formatted(leader, view.get().state().leader()));
         }
         for (var instance : truth.instances()) {
@@ -110,16 +110,16 @@ final class ConvergesAfterHealing implements Checker {
     private static Optional<String> detachment(InstanceId instance, InstanceId primary, Truth truth) {
         var upstream = truth.upstream(instance);
         if (!truth.isRunning(instance)) {
-            return Optional.of("%s does not run".formatted(instance));
+            return Optional.of("%s is not running".formatted(instance));
         }
         var wanted = relay(instance, truth).filter(truth::isRunning).orElse(primary);
         if (upstream.filter(wanted::equals).isEmpty()) {
-            return Optional.of("%s streams from %s and not from %s"
-                    .formatted(instance, upstream.map(InstanceId::value).orElse("nobody"), wanted));
+            return Optional.of("%s streams from %s instead of %s"
+                    .formatted(instance, upstream.map(InstanceId::value).orElse("no instance"), wanted));
         }
         return truth.timeline(instance).equals(truth.timeline(primary))
                 ? Optional.empty()
-                : Optional.of("%s is on timeline %s and %s on %s"
+                : Optional.of("%s is on timeline %s, but %s is on timeline %s"
                         .formatted(instance, truth.timeline(instance), primary, truth.timeline(primary)));
     }
 

@@ -119,7 +119,7 @@ final class CopiesAreTheLastResort implements Checker {
             verdicts.violated(
                     Invariant.NO_FLAPPING,
                     atNanos,
-                    "all data of %s is copied anew, and nothing less was tried".formatted(instance));
+                    "%s is cloned again before a cheaper repair was tried".formatted(instance));
         }
     }
 

@@ -41,40 +41,46 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
         if (happening instanceof BecameWritable became) {
             used.add(became.instance());
             if (hasAnothers(became.instance(), atNanos)) {
-                violated(atNanos, "%s accepts writes into the data of another cluster".formatted(became.instance()));
+                violated(
+                        atNanos,
+                        "%s accepts writes on the data directory of another cluster".formatted(became.instance()));
             }
         } else if (happening instanceof StreamingBegan(var instance, var _, var _)) {
             used.add(instance);
         } else if (happening instanceof DataReplaced(var instance, var how, var keptOld)) {
             var lost = used.remove(instance) && !keptOld && !isToBeDeleted(instance);
             if (hasAnothers(instance, atNanos)) {
-                violated(atNanos, "%s replaces the data of another cluster: %s".formatted(instance, how));
+                violated(atNanos, "%s replaces the data directory of another cluster: %s".formatted(instance, how));
             }
             if (lost) {
-                violated(atNanos, "the data of %s is gone without a copy: %s".formatted(instance, how));
+                violated(
+                        atNanos,
+                        "the data directory of %s was deleted without a replacement: %s".formatted(instance, how));
             }
         } else if (happening instanceof LeftoverDeleted(var instance, var replacementStreams)) {
             // A stream may end while files are being deleted; what counts is that the copy has proven itself.
             if (!replacementStreams && !used.contains(instance)) {
-                violated(atNanos, "%s deletes its old data, and the new has not streamed".formatted(instance));
+                violated(
+                        atNanos,
+                        "%s deletes its old data directory before the new one has streamed".formatted(instance));
             }
         } else if (happening instanceof WalDiscarded discarded) {
             if (rewinding.contains(discarded.instance()) && !discarded.quarantined()) {
                 violated(
                         atNanos,
-                        "the rewind of %s throws away WAL from %s to %s"
+                        "the rewind of %s discards WAL from %s to %s"
                                 .formatted(discarded.instance(), discarded.from(), discarded.to()));
             }
         } else if (happening instanceof ForksMixed(var instance, var upstream, var timeline)) {
             violated(
                     atNanos,
-                    "%s writes WAL of %s over its own, which is of another timeline %s"
+                    "%s overwrites its WAL with that of %s, although their timelines numbered %s have different histories"
                             .formatted(instance, upstream, timeline));
         } else if (happening instanceof FaultBegan fault) {
             used.removeIf(fault::takesDataOf);
         } else if (happening instanceof WorkBegun(var instance, ServerWork.Initialize _, var _)) {
             if (scene.journal().flatMap(ClusterState::system).isPresent()) {
-                violated(atNanos, "%s makes an empty database, and the cluster has one".formatted(instance));
+                violated(atNanos, "%s runs initdb although the cluster already has data".formatted(instance));
             }
         } else if (happening instanceof WorkBegun(var instance, ServerWork.Rewind _, var _)) {
             rewinding.add(instance);

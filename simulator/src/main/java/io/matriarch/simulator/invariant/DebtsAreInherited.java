@@ -57,7 +57,7 @@ final class DebtsAreInherited implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "epoch %s begins with %s, and nobody has said that these have all that was acknowledged in epoch %s by %s"
+                    "epoch %s starts with synchronous standbys %s, which are not known to have every commit acknowledged in epoch %s by %s"
                             .formatted(next.epoch(), kept, last.epoch(), last.inForce()));
         }
     }

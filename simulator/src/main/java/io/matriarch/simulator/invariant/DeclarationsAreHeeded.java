@@ -62,7 +62,7 @@ final class DeclarationsAreHeeded implements Checker {
                     violated(
                             atNanos,
                             Invariant.OUTAGE_WITHIN_RTO,
-                            instance + " is to keep its lease by " + config.lease());
+                            instance + " was given the wrong lease timings: " + config.lease());
                 }
             } else if (message instanceof ToAgent.Assign(var assignment) && declared.size() == 1) {
                 judge(atNanos, instance, assignment);
@@ -73,13 +73,13 @@ final class DeclarationsAreHeeded implements Checker {
     private void judge(long atNanos, String who, ClusterSettings settings) {
         var bounds = Bounds.of(settings);
         if (!declared.contains(bounds)) {
-            violated(atNanos, Invariant.LOSS_WITHIN_RPO, "%s is told %s".formatted(who, bounds));
+            violated(atNanos, Invariant.LOSS_WITHIN_RPO, "%s was given %s".formatted(who, bounds));
             return;
         }
         var timings = Timings.of(settings);
         var terms = Terms.of(bounds);
         if (!timings.equals(terms)) {
-            violated(atNanos, Invariant.OUTAGE_WITHIN_RTO, "%s follow from it, and not %s".formatted(terms, timings));
+            violated(atNanos, Invariant.OUTAGE_WITHIN_RTO, "expected timings %s, found %s".formatted(terms, timings));
         }
     }
 
@@ -95,7 +95,10 @@ final class DeclarationsAreHeeded implements Checker {
             case Assignment.Detach _, Assignment.Rest _ -> true;
         };
         if (!isSo) {
-            violated(atNanos, Invariant.LOSS_WITHIN_RPO, "%s is told: %s".formatted(instance, assignment));
+            violated(
+                    atNanos,
+                    Invariant.LOSS_WITHIN_RPO,
+                    "%s was assigned the wrong durability mode: %s".formatted(instance, assignment));
         }
     }
 
@@ -106,10 +109,10 @@ final class DeclarationsAreHeeded implements Checker {
                 .ifPresent(instance -> violated(
                         atNanos,
                         Invariant.OUTAGE_WITHIN_RTO,
-                        "writes wait for %s, declared %s".formatted(counted, instance.spec())));
+                        "commits wait for %s, which is declared as %s".formatted(counted, instance.spec())));
     }
 
     private void violated(long atNanos, Invariant invariant, String what) {
-        verdicts.violated(invariant, atNanos, "declared is %s; %s".formatted(declared, what));
+        verdicts.violated(invariant, atNanos, "the inventory declares %s; %s".formatted(declared, what));
     }
 }

@@ -44,7 +44,7 @@ record Election(
     /** What speaks against the choice. */
     Optional<String> complaint() {
         return objection(chosen)
-                .map(why -> "%s was chosen, and %s".formatted(chosen, why))
+                .map(why -> "%s was chosen although %s".formatted(chosen, why))
                 .or(this::missing)
                 .or(this::better);
     }
@@ -64,13 +64,13 @@ record Election(
             var id = verdict.instance();
             var lag = verdict.lagBytes();
             if (lag.isPresent() && verdict.verdict() != CandidateVerdict.Verdict.REJECTED && isLeftBehind(id)) {
-                return Optional.of("%s is said to lack %d bytes, and it was on a timeline long before %s"
+                return Optional.of("%s is recorded as lagging by %d bytes, but it was on a timeline long before %s"
                         .formatted(id, lag.get(), timeline));
             }
             var least = mustHave.orElseGet(this::mostKnown).bytesAheadOf(shared(id));
             if (lag.isPresent() && lag.get() < least) {
-                return Optional.of(
-                        "%s is said to lack %d bytes, and it was known to lack %d".formatted(id, lag.get(), least));
+                return Optional.of("%s is recorded as lagging by %d bytes, but was known to lag by %d"
+                        .formatted(id, lag.get(), least));
             }
         }
         return Optional.empty();
@@ -78,7 +78,7 @@ record Election(
 
     private Optional<String> missing() {
         return mustHave.filter(end -> !position(chosen).isAtLeast(end))
-                .map(end -> "%s was chosen with WAL to %s, and the leader had said that its own ends at %s"
+                .map(end -> "%s was chosen with WAL up to %s, but the primary had reported WAL up to %s"
                         .formatted(chosen, position(chosen), end));
     }
 
@@ -89,11 +89,11 @@ record Election(
                 .filter(other -> objection(other).isEmpty() && surelyThere.test(other))
                 .filter(this::comesFirst)
                 .findFirst()
-                .map(other -> "%s was chosen with WAL to %s%s, and %s had %s"
+                .map(other -> "%s was chosen with WAL up to %s%s, but %s had %s"
                         .formatted(
                                 chosen,
                                 position(chosen),
-                                tried.contains(chosen) ? " after it had been tried in vain" : "",
+                                tried.contains(chosen) ? " after its promotion had already failed" : "",
                                 other,
                                 position(other)));
     }
@@ -121,12 +121,12 @@ record Election(
         var instance = state.instance(id);
         var server = Optional.ofNullable(known.get(id));
         if (instance.isEmpty() || server.isEmpty()) {
-            return Optional.of("nothing was known of it");
+            return Optional.of("it had not reported");
         }
         if (!Declared.toLead(instance.get().spec())
                 || instance.get().membership() == Membership.EXPECTED
                 || instance.get().task().isPresent()) {
-            return Optional.of("it was %s, declared %s, with %s"
+            return Optional.of("it was %s, declared %s, with task %s"
                     .formatted(
                             instance.get().membership(),
                             instance.get().spec(),
@@ -140,12 +140,13 @@ record Election(
         // An operator who forces it takes even that one, where there is no other.
         var mayLackAnything = mayLackBytes == Long.MAX_VALUE && id.equals(chosen);
         if (isLeftBehind(id) && !mayLackAnything) {
-            return Optional.of("it was on timeline %s and the leader on %s"
+            return Optional.of("it was on timeline %s and the primary on %s"
                     .formatted(server.get().timeline().get(), timeline));
         }
         var lag = mostKnown().bytesAheadOf(shared(id));
         return lag > mayLackBytes
-                ? Optional.of("it was known to lack %d bytes, and %d may be lost".formatted(lag, mayLackBytes))
+                ? Optional.of(
+                        "its replication lag of %d bytes exceeded the limit of %d bytes".formatted(lag, mayLackBytes))
                 : Optional.empty();
     }
 

@@ -45,7 +45,7 @@ final class EndOfWalIsWhatWasFound implements Checker {
                     .ifPresent(end -> verdicts.violated(
                             Invariant.LOSS_WITHIN_RPO,
                             atNanos,
-                            "%s says that its WAL ends at %s, and that is not what was found on its disk"
+                            "%s reports that its WAL ends at %s, which differs from the WAL on its disk"
                                     .formatted(report.instance(), end)));
         }
     }

@@ -36,14 +36,14 @@ final class EtcdIsQuotedRight implements Checker {
                 verdicts.violated(
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         atNanos,
-                        "etcd has said nothing for %d s, and is quoted: %s"
+                        "etcd has not answered for %d s, but the evidence cites it: %s"
                                 .formatted(NOTICED_NANOS / 1_000_000_000, event));
             }
             if (evidence.stream().anyMatch(Evidence.LeaderKeyUnknown.class::isInstance) && isAnswering(atNanos)) {
                 verdicts.violated(
                         Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO,
                         atNanos,
-                        "etcd answers, and is said to be silent: " + event);
+                        "etcd is reachable, but the evidence says otherwise: " + event);
             }
         }
     }

@@ -105,7 +105,7 @@ final class EventsSayWhatIsSo implements Checker {
                                 || areOrchestratorsInTrouble(lastHeard)
                                 || wasLastHeardAt(writer, instance, lastHeard)
                         ? Optional.empty()
-                        : Optional.of("%s was last heard at another time than %d ms before %s"
+                        : Optional.of("the last report of %s was not received %d ms before %s, as the evidence states"
                                 .formatted(instance, silence.toMillis(), seenAt));
             }
             case Evidence.PostgresStopped(var instance, var end, var _) ->
@@ -116,13 +116,13 @@ final class EventsSayWhatIsSo implements Checker {
                                 report -> report.postgres().isStopped()
                                         && report.postgres().position().equals(end))
                         ? Optional.empty()
-                        : Optional.of("the WAL of %s is said to end at %s, and its agent has not said so"
+                        : Optional.of("the evidence puts the end of WAL of %s at %s, which its agent never reported"
                                 .formatted(instance, end));
             case Evidence.OrderedByOperator(var forced, var _) ->
                 wasOrdered(forced)
                         ? Optional.empty()
-                        : Optional.of("an operator is said to have %s a failover, and did not"
-                                .formatted(forced ? "forced" : "ordered"));
+                        : Optional.of("the evidence states that an operator %s a failover, but none did"
+                                .formatted(forced ? "forced" : "requested"));
             default -> Optional.empty();
         };
     }
@@ -147,7 +147,7 @@ final class EventsSayWhatIsSo implements Checker {
     private static Optional<String> ofSuspicion(LeaderSuspected suspected) {
         return suspected.evidence().stream().map(Evidence::fact).anyMatch(EventsSayWhatIsSo::speaksAgainstALeader)
                 ? Optional.empty()
-                : Optional.of("%s is suspected, and nothing is said to speak against it: %s"
+                : Optional.of("%s is suspected without evidence of a failure: %s"
                         .formatted(suspected.leader(), suspected.evidence()));
     }
 
@@ -171,17 +171,19 @@ final class EventsSayWhatIsSo implements Checker {
                 .collect(Collectors.toSet());
         return rejected.equals(others)
                 ? Optional.empty()
-                : Optional.of("nobody may lead, and why not is said of %s, not of %s".formatted(rejected, others));
+                : Optional.of(
+                        "a refused failover gives reasons for %s, expected reasons for %s".formatted(rejected, others));
     }
 
     private Optional<String> ofFailure(long atNanos, String writer, FailoverAbandoned abandoned) {
-        return abandoned.reason().contains("names no obstacle")
+        return abandoned.reason().contains("its agent reports no error")
                         && !mayHaveSaid(
                                 atNanos,
                                 writer,
                                 abandoned.candidate(),
                                 report -> report.obstacle().isEmpty())
-                ? Optional.of("%s has named an obstacle, and is said to name none".formatted(abandoned.candidate()))
+                ? Optional.of("%s reported an error, but the event states that it reported none"
+                        .formatted(abandoned.candidate()))
                 : Optional.empty();
     }
 
@@ -196,7 +198,8 @@ final class EventsSayWhatIsSo implements Checker {
                                 report -> leads(report, epoch)
                                         && report.postgres().timeline().equals(Optional.of(timeline)))
                 ? Optional.empty()
-                : Optional.of("%s is said to lead on timeline %s, and has not said so".formatted(leader, timeline));
+                : Optional.of(
+                        "%s is recorded as leader on timeline %s, which it never reported".formatted(leader, timeline));
     }
 
     private boolean isSilent(String writer, InstanceId instance) {
@@ -216,12 +219,14 @@ final class EventsSayWhatIsSo implements Checker {
         var before = scene.journal().map(ClusterState::standbys).orElseThrow().standbys();
         var after = chosen.standbys().standbys();
         var told = Arrays.stream(chosen.reason().split(", ")).collect(Collectors.toSet());
-        var come = after.stream().filter(id -> !before.contains(id)).map(id -> id + " streams");
-        var gone = before.stream().filter(id -> !after.contains(id)).map(id -> id + " does not stream any more");
+        var come = after.stream().filter(id -> !before.contains(id)).map(id -> id + " is streaming");
+        var gone = before.stream().filter(id -> !after.contains(id)).map(id -> id + " stopped streaming");
         var changed = Stream.concat(come, gone).collect(Collectors.toSet());
         return told.equals(changed)
                 ? Optional.empty()
-                : Optional.of("counted were %s, and are %s, because %s".formatted(before, after, chosen.reason()));
+                : Optional.of(
+                        "the synchronous standbys changed from %s to %s, which does not match the recorded reason: %s"
+                                .formatted(before, after, chosen.reason()));
     }
 
     /** Whether that may have been the last word of {@code instance} when it was decided; whoever was not heard at all may have said anything. */

@@ -7,14 +7,24 @@ public enum Exemption {
     WRITTEN_BETWEEN_TWO_CHECKS(Kind.DESIGN_LIMIT, "written between two checks"),
     LAG_NOT_CHECKED(Kind.DESIGN_LIMIT, "no agent checked the replication lag of the primary"),
     FORCED_FAILOVER(Kind.DESIGN_LIMIT, "an operator forced the failover"),
-    CANDIDATE_LOST_POWER(Kind.DESIGN_LIMIT, "the new leader had lost WAL with its power"),
+    CANDIDATE_LOST_POWER(
+            Kind.DESIGN_LIMIT,
+            "the new primary had lost WAL in a power failure",
+            "the new leader had lost WAL with its power"),
     ASYNC_DECLARED(Kind.DESIGN_LIMIT, "durability mode async had been declared"),
-    STANDBYS_DETACHED(Kind.DESIGN_LIMIT, "its standbys were taken away, and it had not heard of that"),
-    LEADER_KEY_DELETED(Kind.DESIGN_LIMIT, "somebody had deleted the leader key, and its lease went on"),
-    PROMOTED_BY_HAND(Kind.DESIGN_LIMIT, "somebody had promoted it by hand"),
+    STANDBYS_DETACHED(
+            Kind.DESIGN_LIMIT,
+            "the old primary had not learned that its synchronous standbys were detached",
+            "its standbys were taken away, and it had not heard of that"),
+    LEADER_KEY_DELETED(
+            Kind.DESIGN_LIMIT,
+            "the leader key was deleted manually while its lease was valid",
+            "somebody had deleted the leader key, and its lease went on"),
+    PROMOTED_BY_HAND(Kind.DESIGN_LIMIT, "the instance was promoted manually", "somebody had promoted it by hand"),
     MACHINE_PAUSED(Kind.DESIGN_LIMIT, "machine stalled past its lease"),
     CLOCK_TOO_SLOW(Kind.DESIGN_LIMIT, "clock slower than the margin covers"),
-    AGENT_AND_WATCHDOG_GONE(Kind.DESIGN_LIMIT, "agent and deadman gone at once"),
+    AGENT_AND_WATCHDOG_GONE(
+            Kind.DESIGN_LIMIT, "agent and watchdog process failed together", "agent and deadman gone at once"),
     ORCHESTRATOR_CLOCK_SET(Kind.DESIGN_LIMIT, "the orchestrator's clock was set");
 
     /** Whether a change of the product could remove it. */
@@ -26,7 +36,15 @@ public enum Exemption {
     private final Kind kind;
     private final String reason;
 
+    /** The text that reports of earlier releases hold for it. */
+    private final String formerReason;
+
     Exemption(Kind kind, String reason) {
+        this(kind, reason, reason);
+    }
+
+    Exemption(Kind kind, String reason, String formerReason) {
+        this.formerReason = formerReason;
         this.kind = kind;
         this.reason = reason;
     }
@@ -39,7 +57,7 @@ public enum Exemption {
     /** A reason that is not listed here counts as a bug. */
     public static Kind kindOf(String reason) {
         return Arrays.stream(values())
-                .filter(exemption -> exemption.reason.equals(reason))
+                .filter(exemption -> exemption.reason.equals(reason) || exemption.formerReason.equals(reason))
                 .map(exemption -> exemption.kind)
                 .findFirst()
                 .orElse(Kind.KNOWN_BUG);

@@ -93,7 +93,7 @@ final class FailoversAreGivenUp implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s accepts writes again and has said so, and %s is still to replace it"
+                    "%s has reported that it accepts writes again, but the failover to %s was not aborted"
                             .formatted(report.instance(), underWay.to()));
             underWay = null;
         }
@@ -113,7 +113,7 @@ final class FailoversAreGivenUp implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s was to lead and has not taken the leader key for %d s, and is still waited for"
+                    "candidate %s has not acquired the leader key for %d s, but the failover was not aborted"
                             .formatted(waitedFor, patienceNanos / 1_000_000_000));
         }
         candidate = null;

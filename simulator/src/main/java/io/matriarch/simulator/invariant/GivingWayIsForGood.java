@@ -79,7 +79,8 @@ final class GivingWayIsForGood implements Checker {
             verdicts.violated(
                     Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                     atNanos,
-                    "%s comes to accept writes, and its agent has pledged that another shall lead".formatted(instance));
+                    "%s becomes writable although its agent has persisted an epoch with another leader"
+                            .formatted(instance));
         }
     }
 }

@@ -96,7 +96,7 @@ final class InactionIsExplained implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "the leader has been suspected for %d s, nobody replaces it, and the journal does not say why"
+                    "the leader has been suspected for %d s without a failover, and the journal records no reason"
                             .formatted(SAID_NANOS / 1_000_000_000));
         }
     }

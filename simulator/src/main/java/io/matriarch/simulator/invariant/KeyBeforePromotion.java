@@ -29,10 +29,10 @@ final class KeyBeforePromotion implements Checker {
     public void on(long atNanos, Happening happening) {
         if (happening instanceof WorkBegun(var instance, var work, var accepted)) {
             if (work.givesWrites() && !isGoingOn(atNanos, instance, work, accepted)) {
-                judge(atNanos, instance, accepted, "begins " + work.getClass().getSimpleName());
+                judge(atNanos, instance, accepted, "starts " + work.getClass().getSimpleName());
             }
         } else if (happening instanceof BecameWritable became && isNewTimeline(became)) {
-            judge(atNanos, became.instance(), scene.keyEpoch(), "begins timeline " + became.timeline());
+            judge(atNanos, became.instance(), scene.keyEpoch(), "starts timeline " + became.timeline());
         }
     }
 
@@ -67,7 +67,7 @@ final class KeyBeforePromotion implements Checker {
                                         instance,
                                         what,
                                         epoch,
-                                        scene.holder().map(InstanceId::value).orElse("nobody"),
+                                        scene.holder().map(InstanceId::value).orElse("no instance"),
                                         scene.keyEpoch())));
     }
 }

@@ -73,7 +73,7 @@ final class KeysAreGivenBack implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s shall not lead, its server has ended, and for %d s it has not given the leader key back"
+                    "%s is demoted and its PostgreSQL has exited, but it has not released the leader key for %d s"
                             .formatted(holder, SOON_NANOS / 1_000_000_000));
         }
     }

@@ -26,7 +26,7 @@ final class KillsHaveCauses implements Checker {
             verdicts.violated(
                     Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                     atNanos,
-                    "PostgreSQL of %s accepts writes and is killed by %s, and nothing has gone wrong"
+                    "PostgreSQL on %s was killed by %s while it accepted writes, although there was no fault"
                             .formatted(instance, by));
         }
     }

@@ -48,7 +48,10 @@ final class LeaseAndEpochMoveForward implements Checker {
             }
             see(atNanos, revision);
         } else if (happening instanceof ChangeOverlooked(var written, var changed)) {
-            violated(atNanos, "%s is written, and would be although %s had changed".formatted(written, changed));
+            violated(
+                    atNanos,
+                    "the etcd transaction that writes %s would succeed even if %s had changed"
+                            .formatted(written, changed));
         } else if (happening instanceof KeyGone gone) {
             see(atNanos, gone.revision());
         } else if (happening instanceof EventPersisted persisted) {
@@ -61,7 +64,8 @@ final class LeaseAndEpochMoveForward implements Checker {
         if (!scene.recorded().isBefore(epoch)) {
             violated(
                     atNanos,
-                    "somebody is to lead in epoch %s, and epoch %s is on record".formatted(epoch, scene.recorded()));
+                    "a leader is assigned in epoch %s, but epoch %s is already recorded"
+                            .formatted(epoch, scene.recorded()));
         }
         scene.journal()
                 .filter(state -> !state.epoch().isBefore(epoch))
@@ -71,7 +75,8 @@ final class LeaseAndEpochMoveForward implements Checker {
                         .isEmpty())
                 .ifPresent(state -> violated(
                         atNanos,
-                        "a change begins in epoch %s, and the journal is at epoch %s".formatted(epoch, state.epoch())));
+                        "a leader change starts in epoch %s, but the journal is at epoch %s"
+                                .formatted(epoch, state.epoch())));
     }
 
     /** The epoch of a change of leaders that begins. */
@@ -92,17 +97,19 @@ final class LeaseAndEpochMoveForward implements Checker {
                 .ifPresent(other -> revocations
                         .objection(other, taken.epoch())
                         .ifPresent(why -> violated(
-                                atNanos, "%s took the key while %s led: %s".formatted(taken.holder(), other, why))));
+                                atNanos,
+                                "%s acquired the leader key while %s was primary: %s"
+                                        .formatted(taken.holder(), other, why))));
         var again = taken.holder().equals(lastHolder);
         if (taken.epoch().isBefore(lastEpoch) || (!again && taken.epoch().equals(lastEpoch))) {
             violated(
                     atNanos,
-                    "%s took the key for epoch %s after %s had it for epoch %s"
+                    "%s acquired the leader key for epoch %s after %s held it for epoch %s"
                             .formatted(taken.holder(), taken.epoch(), lastHolder, lastEpoch));
         } else if (taken.epoch().isBefore(scene.recorded())) {
             violated(
                     atNanos,
-                    "%s took the key for epoch %s, and epoch %s is on record"
+                    "%s acquired the leader key for epoch %s, but epoch %s is already recorded"
                             .formatted(taken.holder(), taken.epoch(), scene.recorded()));
         }
         lastHolder = taken.holder();
@@ -112,7 +119,7 @@ final class LeaseAndEpochMoveForward implements Checker {
 
     private void see(long atNanos, long revision) {
         if (revision < lastRevision) {
-            violated(atNanos, "revision %d after revision %d".formatted(revision, lastRevision));
+            violated(atNanos, "etcd revision %d follows revision %d".formatted(revision, lastRevision));
         }
         lastRevision = revision;
     }

@@ -193,7 +193,7 @@ final class LossWithinRpo implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     gone.atNanos(),
-                    "%s acknowledged writes that are lost as %s becomes writable, after that had been chosen: it was not fenced"
+                    "%s was not fenced: it acknowledged writes after its successor was chosen, and they are lost when %s becomes writable"
                             .formatted(gone.from(), gone.to()));
         } else if (excluded.isEmpty() && gone.bytes() > mayLose) {
             var remainder =
@@ -206,7 +206,7 @@ final class LossWithinRpo implements Checker {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         gone.atNanos(),
-                        "%d acknowledged writes of %s, %d bytes, are lost as %s becomes writable; %d bytes may be%s"
+                        "%d acknowledged writes of %s (%d bytes) are lost when %s becomes writable; the limit is %d bytes%s"
                                 .formatted(
                                         gone.writes(),
                                         gone.from(),
@@ -215,7 +215,7 @@ final class LossWithinRpo implements Checker {
                                         mayLose,
                                         remainder == 0
                                                 ? ""
-                                                : ", and %d more written between two checks".formatted(remainder)));
+                                                : ", plus %d written between two lag checks".formatted(remainder)));
             }
         }
         if (excluded.isEmpty() && rpo.isRaised()) {

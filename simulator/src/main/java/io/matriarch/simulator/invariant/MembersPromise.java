@@ -78,7 +78,7 @@ final class MembersPromise implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s is asked by %s to take no leader key, has no reason to, and does not promise it"
+                    "%s does not acknowledge the failsafe request of %s although nothing prevents it"
                             .formatted(instance, appeal.leader()));
         }
     }

@@ -68,10 +68,10 @@ final class NoFailoverWithoutAFault implements Checker {
             verdicts.violated(
                     Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                     atNanos,
-                    "%s replaces %s, and no fault speaks against that one: %s"
+                    "%s replaces %s, which no fault affected: %s"
                             .formatted(
                                     started.to(),
-                                    started.from().map(InstanceId::value).orElse("nobody"),
+                                    started.from().map(InstanceId::value).orElse("no instance"),
                                     started.reason()));
         } else if (happening instanceof EventPersisted persisted
                 && persisted.event() instanceof LeaderSuspected suspected
@@ -80,7 +80,7 @@ final class NoFailoverWithoutAFault implements Checker {
             verdicts.violated(
                     Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                     atNanos,
-                    "%s is suspected, and no fault speaks against it".formatted(suspected.leader()));
+                    "%s is suspected although no fault affected it".formatted(suspected.leader()));
         }
     }
 

@@ -51,9 +51,9 @@ final class NoFlapping implements Checker {
         if (happening instanceof EventPersisted event) {
             onEvent(atNanos, event.event());
         } else if (happening instanceof ServerEnded(var instance, var why)) {
-            count(atNanos, ends, instance, "PostgreSQL ended on", why);
+            count(atNanos, ends, instance, "PostgreSQL exited on", why);
         } else if (happening instanceof DataReplaced(var instance, var how, var _)) {
-            count(atNanos, replacements, instance, "the data was replaced on", how);
+            count(atNanos, replacements, instance, "the data directory was replaced on", how);
         }
     }
 
@@ -80,7 +80,7 @@ final class NoFlapping implements Checker {
         if (changes > stirs) {
             violated(
                     atNanos,
-                    "change %d of the leader, after %d faults and %d commands"
+                    "leader change number %d after only %d faults and %d commands"
                             .formatted(
                                     changes,
                                     scene.troubles().all().size(),
@@ -96,7 +96,7 @@ final class NoFlapping implements Checker {
                     && scene.troubles().lastStirNanos() < between.sinceNanos() - SETTLING_NANOS) {
                 violated(
                         atNanos,
-                        "%s leads again %d ms after %s had taken over, for no reason"
+                        "%s is the leader again %d ms after %s took over, without a cause"
                                 .formatted(leader, (atNanos - between.sinceNanos()) / 1_000_000, between.leader()));
             }
         }
@@ -110,7 +110,7 @@ final class NoFlapping implements Checker {
         }
         var times = counts.merge(instance, 1, Integer::sum);
         if (times == MOST_REPETITIONS + 1) {
-            violated(atNanos, "%s %s %d times since all was healed, last: %s".formatted(what, instance, times, why));
+            violated(atNanos, "%s %s %d times after all faults ended, last: %s".formatted(what, instance, times, why));
         }
     }
 

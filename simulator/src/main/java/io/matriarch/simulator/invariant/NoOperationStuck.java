@@ -111,17 +111,18 @@ final class NoOperationStuck implements Checker {
         state.flatMap(s -> s.change())
                 .map(LeadershipChange::subject)
                 .filter(_ -> isTooLong(atNanos, changeSince))
-                .ifPresent(to -> violated(atNanos, "a change of leader to %s has not ended".formatted(to)));
+                .ifPresent(to -> violated(atNanos, "the leader change to %s has not finished".formatted(to)));
         state.flatMap(s -> s.suspicion())
                 .filter(_ -> isTooLong(atNanos, suspicionSince))
                 .ifPresent(_ -> violated(atNanos, "the leader is still suspected"));
         state.flatMap(s -> s.rollout())
                 .filter(_ -> isTooLong(atNanos, rolloutSince))
-                .ifPresent(_ -> violated(atNanos, "parameters are still being brought to the instances"));
+                .ifPresent(_ -> violated(atNanos, "the parameter rollout has not finished"));
         tasks.values().stream()
                 .filter(task -> isTooLong(atNanos, task.sinceNanos()))
                 .forEach(task -> violated(
-                        atNanos, "%s of %s has not ended".formatted(task.kind().word(), task.instance())));
+                        atNanos,
+                        "%s of %s has not finished".formatted(task.kind().word(), task.instance())));
         for (var open : commands) {
             if (isTooLong(atNanos, open.sinceNanos())) {
                 violated(atNanos, "the command %s was never answered".formatted(open.command()));

@@ -54,14 +54,14 @@ final class NoStaleCommandTakesEffect implements Checker {
         if (begun.accepted().isBefore(pledged)) {
             violated(
                     atNanos,
-                    "%s begins %s in epoch %s after it had pledged epoch %s"
+                    "%s starts %s in epoch %s after it persisted epoch %s"
                             .formatted(begun.instance(), name(begun.work()), begun.accepted(), pledged));
         }
         if (begun.work().givesWrites() && begun.accepted().isBefore(scene.recorded())) {
             judge(
                     atNanos,
                     begun.instance(),
-                    "%s begins %s in epoch %s, and epoch %s is on record"
+                    "%s starts %s in epoch %s, but epoch %s is already recorded"
                             .formatted(begun.instance(), name(begun.work()), begun.accepted(), scene.recorded()));
         }
     }
@@ -79,7 +79,7 @@ final class NoStaleCommandTakesEffect implements Checker {
         if (pledge.accepted().isBefore(before)) {
             violated(
                     atNanos,
-                    "the pledge of %s goes back from epoch %s to %s"
+                    "the persisted epoch of %s decreases from %s to %s"
                             .formatted(saved.instance(), before, pledge.accepted()));
         }
         pledge.assignment()
@@ -87,18 +87,18 @@ final class NoStaleCommandTakesEffect implements Checker {
                 .filter(goal -> goal.isBefore(before))
                 .ifPresent(goal -> violated(
                         atNanos,
-                        "%s takes an assignment of epoch %s after it had pledged epoch %s"
+                        "%s accepts an assignment of epoch %s after it persisted epoch %s"
                                 .formatted(saved.instance(), goal, before)));
         pledge.assignment().ifPresent(goal -> onGoal(atNanos, saved.instance(), goal));
         var done = new HashSet<OperationId>();
         for (var outcome : pledge.outcomes()) {
             if (!done.add(outcome.operation())) {
-                violated(atNanos, "%s did %s twice".formatted(saved.instance(), outcome.operation()));
+                violated(atNanos, "%s performed %s twice".formatted(saved.instance(), outcome.operation()));
             }
             if (Boolean.FALSE.equals(inTime.get(outcome.operation()))) {
                 violated(
                         atNanos,
-                        "%s did %s, which it was told only in epochs that were over"
+                        "%s performed %s, which was requested only in stale epochs"
                                 .formatted(saved.instance(), outcome.operation()));
             }
         }
@@ -112,7 +112,7 @@ final class NoStaleCommandTakesEffect implements Checker {
                 && stage(goal) < stage(before)) {
             violated(
                     atNanos,
-                    "%s goes back from %s to %s in epoch %s"
+                    "%s reverts from %s to %s in epoch %s"
                             .formatted(
                                     instance,
                                     before.getClass().getSimpleName(),

@@ -109,10 +109,10 @@ final class NoWriteOnAnOldTimeline implements Checker {
         var timeline = write.timeline().value();
         var writer = writers.computeIfAbsent(write.by(), _ -> new Writer());
         if (timeline < latest && isAfterALaterOne(timeline, write.sentNanos())) {
-            judge(atNanos, write, "after one on timeline %d".formatted(latest));
+            judge(atNanos, write, "after a write on timeline %d".formatted(latest));
         }
         if (newest.order > writer.order && newest.firstArrivalNanos <= write.sentNanos()) {
-            judge(atNanos, write, "after another server had begun to acknowledge");
+            judge(atNanos, write, "after another server had started to acknowledge writes");
         }
         if (isOutOfTurn(write.by(), atNanos)) {
             return;
@@ -148,7 +148,7 @@ final class NoWriteOnAnOldTimeline implements Checker {
         verdicts.violated(
                 Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
                 atNanos,
-                "%s acknowledged write %d on timeline %s %s; writable are %s"
+                "%s acknowledged write %d on timeline %s %s; writable instances: %s"
                         .formatted(write.by(), write.write(), write.timeline(), what, scene.writable()));
     }
 }

@@ -52,7 +52,7 @@ final class NobodyIsChosenWithoutEtcd implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s is to replace %s, and etcd answers nobody: %s"
+                    "%s is chosen to replace %s although no instance can reach etcd: %s"
                             .formatted(started.to(), started.from().get(), started.reason()));
         }
     }

@@ -29,7 +29,7 @@ final class NothingBreaks implements Checker {
         if (happening instanceof Happening.WorkBegun(var instance, var work, var _) && !work.runsBeside()) {
             var other = underWay.put(instance, work);
             if (other != null) {
-                violated(atNanos, "%s is begun on %s during %s".formatted(name(work), instance, name(other)));
+                violated(atNanos, "%s starts on %s while %s is running".formatted(name(work), instance, name(other)));
             }
         } else if (happening instanceof Happening.WorkEnded(var instance, var work, var _)) {
             underWay.remove(instance, work);

@@ -67,14 +67,14 @@ final class NothingOverAndOver implements Checker {
     @Override
     public void on(long atNanos, Happening happening) {
         if (happening instanceof EventPersisted persisted) {
-            count(atNanos, persisted.event().getClass().getSimpleName() + " is written", MOST_EVENTS, WINDOW_NANOS);
+            count(atNanos, persisted.event().getClass().getSimpleName() + " is journaled", MOST_EVENTS, WINDOW_NANOS);
             if (persisted.event() instanceof LeaderSuspected) {
                 restarted = false;
             } else if (persisted.event() instanceof LeaderRestartOrdered ordered) {
                 if (restarted) {
                     violated(
                             atNanos,
-                            "%s is restarted in place once more, in the same suspicion".formatted(ordered.leader()));
+                            "%s is restarted in place a second time for the same failure".formatted(ordered.leader()));
                 }
                 restarted = true;
             } else if (isNewWay(persisted.event())) {
@@ -87,7 +87,7 @@ final class NothingOverAndOver implements Checker {
         } else if (happening instanceof FenceEnded(var by, var instance, FenceOutcome.Failed _)) {
             count(atNanos, "%s fails to fence %s".formatted(by, instance), MOST_FENCES, WINDOW_NANOS);
         } else if (happening instanceof Happening.AgentRestless(var instance, var steps)) {
-            violated(atNanos, "the agent of %s finds something to do %d times in a second".formatted(instance, steps));
+            violated(atNanos, "the agent of %s is in a busy loop: %d steps in one second".formatted(instance, steps));
         } else if (happening instanceof WorkEnded(var instance, var work, var result)) {
             if (hasFailed(result)) {
                 count(
@@ -98,7 +98,7 @@ final class NothingOverAndOver implements Checker {
             } else if (!isQuestion(work)) {
                 count(
                         atNanos,
-                        "%s is done on %s".formatted(name(work), instance),
+                        "%s completes on %s".formatted(name(work), instance),
                         MOST_SUCCESSES + MORE_SUCCESSES_FOR_EACH_WAY * newWays(atNanos, LONG_NANOS),
                         LONG_NANOS);
             }

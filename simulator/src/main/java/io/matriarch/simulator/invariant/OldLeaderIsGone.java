@@ -88,7 +88,7 @@ final class OldLeaderIsGone implements Checker {
                 && atNanos - scene.keyChangedNanos() > HEARD_NANOS) {
             violated(
                     atNanos,
-                    "%s sets about killing %s over SSH, which holds the leader key".formatted(orchestrator, instance));
+                    "%s starts fencing %s over SSH although it holds the leader key".formatted(orchestrator, instance));
         }
         if (happening instanceof FenceEnded(var _, var instance, FenceOutcome.Fenced _)) {
             fenced.add(instance);
@@ -116,7 +116,7 @@ final class OldLeaderIsGone implements Checker {
         if (scene.pledgedBy(stopped.from()).isBefore(epoch) || scene.writable().contains(stopped.from())) {
             violated(
                     atNanos,
-                    "%s is said to have stopped for its successor, and may accept writes again"
+                    "%s is recorded as stopped for a switchover, but may accept writes again"
                             .formatted(stopped.from()));
         }
     }
@@ -128,7 +128,7 @@ final class OldLeaderIsGone implements Checker {
             whoSays(writer, started.from(), this::isServed)
                     .ifPresent(standby -> violated(
                             atNanos,
-                            "the standbys of %s are taken away although %s still receives WAL"
+                            "the synchronous standbys of %s are detached although %s still receives WAL"
                                     .formatted(started.from(), standby)));
         }
     }
@@ -136,7 +136,7 @@ final class OldLeaderIsGone implements Checker {
     private void judge(long atNanos, String writer, InstanceId from, FailoverStarted started) {
         var grounds = Grounds.of(started.evidence());
         if (grounds.fenced() && !fenced.contains(from)) {
-            violated(atNanos, "%s is replaced because it was fenced, and it was not".formatted(from));
+            violated(atNanos, "%s is replaced on the evidence that it was fenced, but it was not".formatted(from));
         }
         if (grounds.holder().filter(started.to().value()::equals).isEmpty()) {
             judgePause(atNanos, from, grounds);
@@ -148,24 +148,22 @@ final class OldLeaderIsGone implements Checker {
             violated(atNanos, "%s is replaced although it holds the leader key".formatted(from));
         }
         if (!grounds.ordered() && !grounds.absent() && grounds.holder().isEmpty()) {
-            violated(atNanos, "%s is replaced, and etcd has not said who holds the leader key".formatted(from));
+            violated(atNanos, "%s is replaced although the holder of the leader key is unknown".formatted(from));
         }
         if (grounds.absent()) {
             whoSays(writer, from, this::isServed)
                     .ifPresent(standby -> violated(
                             atNanos,
-                            "%s is replaced, unfenced, although %s still receives WAL".formatted(from, standby)));
+                            "%s is replaced without fencing although %s still receives WAL".formatted(from, standby)));
             if (!grounds.ordered()) {
                 whoSays(writer, from, this::isBound)
                         .ifPresent(standby -> violated(
                                 atNanos,
-                                "%s is replaced although %s has promised it to take no leader key"
+                                "%s is replaced although the failsafe acknowledgement of %s is still valid"
                                         .formatted(from, standby)));
             }
             if (isSurelyReached(from, atNanos)) {
-                violated(
-                        atNanos,
-                        "%s is replaced, and its host could have been reached and was not fenced".formatted(from));
+                violated(atNanos, "%s is replaced without fencing although its host was reachable".formatted(from));
             }
         }
     }

@@ -39,19 +39,19 @@ final class OneWriterPerSequenceNumber implements Checker {
         if (event.sequenceNumber() <= log.last) {
             violated(
                     atNanos,
-                    "%s writes number %d of %s, which is there already"
+                    "%s writes sequence number %d of %s, which already exists"
                             .formatted(event.writer(), event.sequenceNumber(), event.persistenceId()));
         } else if (event.sequenceNumber() > log.last + 1) {
             violated(
                     atNanos,
-                    "%s writes number %d of %s after number %d"
+                    "%s writes sequence number %d of %s after sequence number %d"
                             .formatted(event.writer(), event.sequenceNumber(), event.persistenceId(), log.last));
         }
         if (!event.writer().equals(log.writer)) {
             if (log.superseded.contains(event.writer())) {
                 violated(
                         atNanos,
-                        "%s writes number %d of %s after %s has written"
+                        "%s writes sequence number %d of %s after %s has written"
                                 .formatted(event.writer(), event.sequenceNumber(), event.persistenceId(), log.writer));
             }
             log.superseded.add(log.writer);

@@ -63,7 +63,7 @@ final class OrchestratorsTakeUp implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s has started, and has been in touch with nobody for %d s"
+                    "%s has not contacted any agent in the %d s since it started"
                             .formatted(orchestrator, SOON_NANOS / 1_000_000_000));
         }
         return true;

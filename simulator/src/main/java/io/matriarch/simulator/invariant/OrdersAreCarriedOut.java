@@ -88,14 +88,14 @@ final class OrdersAreCarriedOut implements Checker {
             followTurns(atNanos, persisted.event());
             if (persisted.event() instanceof RolloutCompleted) {
                 judgeWaiting(atNanos, persisted.writer());
-                judgeHaste(atNanos, persisted, "the parameters count as everywhere");
+                judgeHaste(atNanos, persisted, "the parameter rollout is recorded as completed");
             }
             if (persisted.event() instanceof InstanceTaskCompleted done) {
                 judge(atNanos, done);
             } else if (persisted.event() instanceof InstanceTaskStarted started
                     && started.reason().isPresent()) {
                 judge(atNanos, started);
-                judgeHaste(atNanos, persisted, started.instance() + " is restarted for other parameters");
+                judgeHaste(atNanos, persisted, started.instance() + " is restarted for a parameter change");
             }
         }
     }
@@ -127,7 +127,7 @@ final class OrdersAreCarriedOut implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "the parameters count as everywhere, and %s could not be restarted for them".formatted(left));
+                    "the parameter rollout is recorded as completed, but the restart of %s failed".formatted(left));
         }
     }
 
@@ -140,7 +140,8 @@ final class OrdersAreCarriedOut implements Checker {
                 verdicts.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
-                        "the parameters count as everywhere, and %s waits for a restart".formatted(instance.id()));
+                        "the parameter rollout is recorded as completed, but %s has a pending restart"
+                                .formatted(instance.id()));
             }
         }
     }
@@ -168,7 +169,7 @@ final class OrdersAreCarriedOut implements Checker {
                 verdicts.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
-                        "%s, and %s has not read them".formatted(what, instance.id()));
+                        "%s, but %s has not reloaded the parameters".formatted(what, instance.id()));
             }
         }
     }
@@ -196,7 +197,8 @@ final class OrdersAreCarriedOut implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s is restarted for other parameters, and none of %s streams".formatted(taken.instance(), others));
+                    "%s is restarted for a parameter change while none of %s is streaming"
+                            .formatted(taken.instance(), others));
         }
     }
 
@@ -206,7 +208,7 @@ final class OrdersAreCarriedOut implements Checker {
                 .ifPresent(why -> verdicts.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
-                        "%s of %s counts as done, and its agent has said that it failed: %s"
+                        "%s of %s is recorded as completed, but its agent reported a failure: %s"
                                 .formatted(done.operation(), done.instance(), why)));
         var troubles = scene.troubles().all();
         var leads =
@@ -219,7 +221,8 @@ final class OrdersAreCarriedOut implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s counts as restarted, and does not accept writes yet".formatted(done.instance()));
+                    "the restart of %s is recorded as completed, but it does not accept writes yet"
+                            .formatted(done.instance()));
         }
     }
 
@@ -243,7 +246,7 @@ final class OrdersAreCarriedOut implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "an operator wanted a %s, nothing stood in the way, and it has not come to that"
+                    "the %s that an operator requested did not happen although nothing prevented it"
                             .formatted(fault.word()));
         }
     }

@@ -57,7 +57,8 @@ final class OutageWithinRto implements Checker {
                     && most.filter(usually -> outage.total().compareTo(usually) > 0)
                             .isPresent()) {
                 violated(
-                        outage, "such a fault alone costs at most " + most.get().toMillis());
+                        outage,
+                        "the limit for this fault alone is " + most.get().toMillis());
             }
         }
     }
@@ -89,7 +90,7 @@ final class OutageWithinRto implements Checker {
         verdicts.violated(
                 Invariant.OUTAGE_WITHIN_RTO,
                 outage.beganNanos() + outage.total().toNanos(),
-                "no write got through for %d ms after %s; %s ms"
+                "no write succeeded for %d ms after %s; %s ms"
                         .formatted(outage.total().toMillis(), outage.cause(), bound));
     }
 

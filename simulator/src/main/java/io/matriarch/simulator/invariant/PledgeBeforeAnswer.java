@@ -43,9 +43,11 @@ final class PledgeBeforeAnswer implements Checker {
     @Override
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Heard(var _, var report)) {
-            judge(atNanos, report.instance(), report.accepted(), "reports to have accepted");
-            report.pledged().ifPresent(told -> judge(atNanos, report.instance(), told, "reports to have pledged"));
-            report.heldEpoch().ifPresent(held -> judge(atNanos, report.instance(), held, "reports to lead in"));
+            judge(atNanos, report.instance(), report.accepted(), "reports that it accepted");
+            report.pledged().ifPresent(told -> judge(atNanos, report.instance(), told, "reports that it detached for"));
+            report.heldEpoch()
+                    .ifPresent(
+                            held -> judge(atNanos, report.instance(), held, "reports that it holds the leader key of"));
             report.outcomes().forEach(outcome -> judge(atNanos, report.instance(), outcome));
         } else if (happening instanceof PledgeSaved(var instance, var pledge)) {
             pledge.outcomes().forEach(outcome -> writtenDown.add(outcome.operation()));
@@ -53,9 +55,9 @@ final class PledgeBeforeAnswer implements Checker {
         } else if (happening instanceof AppealTold(var by, var appeal)) {
             judge(atNanos, by, appeal);
         } else if (happening instanceof KeyTaken(var holder, var epoch, var _)) {
-            judge(atNanos, InstanceId.parse(holder), epoch, "takes the leader key for");
+            judge(atNanos, InstanceId.parse(holder), epoch, "acquires the leader key for");
         } else if (happening instanceof WorkBegun(var instance, var work, var accepted)) {
-            judge(atNanos, instance, accepted, "begins " + work.getClass().getSimpleName() + " in");
+            judge(atNanos, instance, accepted, "starts " + work.getClass().getSimpleName() + " in");
         }
     }
 
@@ -65,8 +67,7 @@ final class PledgeBeforeAnswer implements Checker {
             verdicts.violated(
                     Invariant.PLEDGE_BEFORE_ANSWER,
                     atNanos,
-                    "%s reports that %s is done, and has not written that down"
-                            .formatted(instance, outcome.operation()));
+                    "%s reports %s as finished before persisting the outcome".formatted(instance, outcome.operation()));
         }
     }
 
@@ -76,7 +77,7 @@ final class PledgeBeforeAnswer implements Checker {
             verdicts.violated(
                     Invariant.PLEDGE_BEFORE_ANSWER,
                     atNanos,
-                    "%s promises %s to take no leader key, and has not written that down"
+                    "%s acknowledges the failsafe request of %s before persisting the acknowledgement"
                             .formatted(by, appeal.leader()));
         }
     }
@@ -87,7 +88,7 @@ final class PledgeBeforeAnswer implements Checker {
             verdicts.violated(
                     Invariant.PLEDGE_BEFORE_ANSWER,
                     atNanos,
-                    "%s %s epoch %s, and has pledged epoch %s".formatted(instance, what, epoch, pledged));
+                    "%s %s epoch %s, but has persisted epoch %s".formatted(instance, what, epoch, pledged));
         }
     }
 }

@@ -68,7 +68,7 @@ final class PledgedTakeNothing implements Checker {
         if (pledged != null && isQuorum() && isCounted(name) && epochOf(name).isBefore(pledged)) {
             violated(
                     atNanos,
-                    "%s streams from %s as %s, and has told that it pledged epoch %s"
+                    "%s streams from %s as %s after reporting that it detached for epoch %s"
                             .formatted(instance, upstream, name, pledged));
         }
     }
@@ -78,7 +78,7 @@ final class PledgedTakeNothing implements Checker {
         told.merge(instance, epoch, (before, now) -> before.isBefore(now) ? now : before);
         var name = streams.get(instance);
         if (name != null && isCounted(name) && epochOf(name).isBefore(epoch)) {
-            violated(atNanos, "%s has pledged epoch %s, and streams as %s".formatted(instance, epoch, name));
+            violated(atNanos, "%s has detached for epoch %s, but streams as %s".formatted(instance, epoch, name));
         }
         // Once the epoch is somebody's it gets more, and already from whoever is to lead in it; the report may have
         // been on its way.
@@ -88,7 +88,7 @@ final class PledgedTakeNothing implements Checker {
         if (!getsMore && position.compareTo(disks.end(instance)) < 0) {
             violated(
                     atNanos,
-                    "%s has pledged epoch %s with WAL to %s, and has more, to %s"
+                    "%s detached for epoch %s with WAL up to %s, but now has WAL up to %s"
                             .formatted(instance, epoch, position, disks.end(instance)));
         }
     }

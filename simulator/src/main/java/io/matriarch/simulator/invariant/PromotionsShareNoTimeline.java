@@ -39,7 +39,7 @@ final class PromotionsShareNoTimeline implements Checker {
                 verdicts.violated(
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         atNanos,
-                        "%s is promoted to timeline %s at %s, and %s was at %s"
+                        "%s is promoted to timeline %s at %s, but %s already started that timeline at %s"
                                 .formatted(
                                         became.instance(),
                                         became.timeline(),

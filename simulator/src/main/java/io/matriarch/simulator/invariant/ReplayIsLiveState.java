@@ -226,7 +226,7 @@ final class ReplayIsLiveState implements Checker {
             case ToAgent.Perform(var operation, var _, var work, var _) ->
                 works.contains(operation)
                         ? Optional.<String>empty()
-                        : Optional.of("to do " + work + " as " + operation);
+                        : Optional.of("to perform " + work + " as " + operation);
             case ToAgent.Hello _, ToAgent.Configure _, ToAgent.RequestReport _, ToAgent.FindDrift _, ToAgent.Retire _ ->
                 Optional.<String>empty();
             case ToAgent.Consider(var appeal) ->
@@ -235,14 +235,14 @@ final class ReplayIsLiveState implements Checker {
         };
         complaint.ifPresent(what -> violated(
                 atNanos,
-                "%s tells %s %s, and the journal does not say so"
+                "%s tells %s %s, which the journal does not record"
                         .formatted(told.orchestrator(), told.instance(), what)));
     }
 
     /** Another orchestrator than the one that has written last may not know yet what is under way. */
     private Optional<String> objection(String orchestrator, Appeal appeal) {
         return journal.isChanging() && lastWriter.contains(orchestrator)
-                ? Optional.of("that %s shall go on without etcd".formatted(appeal.leader()))
+                ? Optional.of("that %s may continue without etcd".formatted(appeal.leader()))
                 : Optional.empty();
     }
 
@@ -253,7 +253,7 @@ final class ReplayIsLiveState implements Checker {
                 decided.filter(d -> d.leader.equals(instance) && (d.from.isEmpty() || mayLeadNow(d, lead)))
                                 .isPresent()
                         ? Optional.empty()
-                        : Optional.of("to lead in epoch %s".formatted(lead.epoch()));
+                        : Optional.of("to be leader in epoch %s".formatted(lead.epoch()));
             case Assignment.Follow follow ->
                 decided.filter(d -> d.isFollowed(instance, follow)).isPresent()
                         ? Optional.empty()
@@ -265,11 +265,11 @@ final class ReplayIsLiveState implements Checker {
             case Assignment.Detach detach ->
                 revocations.contains(detach.epoch())
                         ? Optional.empty()
-                        : Optional.of("to pledge epoch %s".formatted(detach.epoch()));
+                        : Optional.of("to detach for epoch %s".formatted(detach.epoch()));
             case Assignment.Rest rest ->
                 clusterRemoved || removed.contains(instance)
                         ? Optional.empty()
-                        : Optional.of("to rest in epoch %s".formatted(rest.epoch()));
+                        : Optional.of("to stop in epoch %s".formatted(rest.epoch()));
         };
     }
 
@@ -281,29 +281,28 @@ final class ReplayIsLiveState implements Checker {
     public void end(long atNanos, Truth truth) {
         var events = truth.journal();
         if (events.size() != persisted) {
-            violated(
-                    atNanos, "%d events are in the journal, and %d were persisted".formatted(events.size(), persisted));
+            violated(atNanos, "the journal has %d events, but %d were persisted".formatted(events.size(), persisted));
         }
         truth.misread().ifPresent(what -> violated(atNanos, what));
         truth.view().ifPresent(view -> {
             if (view.sequence() > events.size()) {
                 violated(
                         atNanos,
-                        "the actor is at %d, and %d events are in the journal"
+                        "the cluster actor is at sequence number %d, but the journal has %d events"
                                 .formatted(view.sequence(), events.size()));
                 return;
             }
             if (view.sequence() < events.size() && atNanos - persistedNanos > CAUGHT_UP_NANOS) {
                 violated(
                         atNanos,
-                        "the actor is at %d of %d events, and the last is %d s old"
+                        "the cluster actor has applied %d of %d events, and the last is %d s old"
                                 .formatted(view.sequence(), events.size(), (atNanos - persistedNanos) / 1_000_000_000));
             }
             var replayed = replay(atNanos, view.state().name(), events.subList(0, (int) view.sequence()));
             if (!replayed.equals(view.state())) {
                 violated(
                         atNanos,
-                        "after %d events the live state is %s and the replayed one %s"
+                        "after %d events the live state is %s, but the replayed state is %s"
                                 .formatted(view.sequence(), view.state(), replayed));
             }
         });

@@ -39,7 +39,7 @@ final class RestartsAreAffirmed implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "%s starts again as primary, and has not said in etcd that it leads on".formatted(instance));
+                    "%s restarts as primary without first recording that in etcd".formatted(instance));
         }
     }
 

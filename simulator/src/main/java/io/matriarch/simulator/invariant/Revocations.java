@@ -74,14 +74,14 @@ final class Revocations {
     private Optional<String> counting(InstanceId old, Epoch epoch) {
         var before = records.lowerEntry(epoch);
         if (before == null || !before.getKey().equals(taken.lower(epoch))) {
-            return Optional.of("it counts no acknowledgements");
+            return Optional.of("it has no synchronous standbys");
         }
         return before.getValue().inForce().stream()
                 .filter(set -> set.isEmpty()
                         || takenAway(before.getValue().epoch(), set, old, epoch)
                                 <= set.standbys().size() - set.acknowledgements())
                 .findFirst()
-                .map(set -> "it may count %s, of which %d are taken away from it"
+                .map(set -> "its commits may be acknowledged by %s, of which only %d are detached"
                         .formatted(set, takenAway(before.getValue().epoch(), set, old, epoch)));
     }
 

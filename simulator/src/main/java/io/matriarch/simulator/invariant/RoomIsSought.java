@@ -69,14 +69,14 @@ final class RoomIsSought implements Checker {
             verdicts.violated(
                     Invariant.NO_FLAPPING,
                     atNanos,
-                    "%s hands over for want of room, and has led for %d s only"
+                    "%s is switched over for low disk space after only %d s as primary"
                             .formatted(started.from(), (atNanos - leadsSinceNanos) / 1_000_000_000));
         }
         if (lacksRoom(started.to(), atNanos, KNOWN_NANOS)) {
             verdicts.violated(
                     Invariant.THE_BEST_IS_PROMOTED,
                     atNanos,
-                    "%s hands over for want of room to %s, which has none either"
+                    "%s is switched over for low disk space to %s, which is also low on disk space"
                             .formatted(started.from(), started.to()));
         }
     }
@@ -94,7 +94,7 @@ final class RoomIsSought implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "%s leads on although hardly any room is left on its disk, and others have enough"
+                    "%s remains primary although its disk is almost full and standbys have enough free space"
                             .formatted(leader));
         }
     }

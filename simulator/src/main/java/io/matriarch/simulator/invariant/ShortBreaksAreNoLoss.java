@@ -56,7 +56,7 @@ final class ShortBreaksAreNoLoss implements Checker {
             return;
         }
         if (event instanceof InstanceLost lost) {
-            judge(atNanos, writer, state.get(), lost.instance(), "is called lost");
+            judge(atNanos, writer, state.get(), lost.instance(), "is recorded as unavailable");
         } else if (event instanceof InstanceJoined joined) {
             state.get().leader().ifPresent(leader -> judge(atNanos, writer, state.get(), leader, joined.instance()));
         } else if (event instanceof StandbySetChosen chosen) {
@@ -64,11 +64,11 @@ final class ShortBreaksAreNoLoss implements Checker {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         atNanos,
-                        "by the journal writes shall wait for nobody any more, and nothing may be lost");
+                        "the journal records an empty synchronous standby set although pg_rpo is 0");
             }
             for (var gone : missing(state.get().standbys(), chosen.standbys())) {
                 if (mayBeCounted(state.get(), gone)) {
-                    judge(atNanos, writer, state.get(), gone, "is counted no more");
+                    judge(atNanos, writer, state.get(), gone, "is removed from the synchronous standby set");
                 }
             }
         }
@@ -85,7 +85,8 @@ final class ShortBreaksAreNoLoss implements Checker {
                 .noneMatch(confirmed -> confirmed)) {
             violated(
                     atNanos,
-                    "%s has joined, and %s has never said that it streams".formatted(joined, leader.instance()));
+                    "%s is recorded as joined, but %s never reported it as streaming"
+                            .formatted(joined, leader.instance()));
         }
     }
 
@@ -111,13 +112,13 @@ final class ShortBreaksAreNoLoss implements Checker {
         if (decided - Decisions.nanos(leader.get().since()) < MOMENT_NANOS) {
             violated(
                     atNanos,
-                    "%s %s, and %s has only just come to lead"
+                    "%s %s although %s has only just become leader"
                             .formatted(standby, what, leader.get().instance()));
         } else if (scene.hearsay().orchestratorsOf(writer).stream()
                 .allMatch(by -> hasJustStreamed(by, state, leader.get(), standby, decided))) {
             violated(
                     atNanos,
-                    "%s %s, and had streamed less than %d ms before"
+                    "%s %s although it was streaming less than %d ms earlier"
                             .formatted(standby, what, MOMENT_NANOS / 1_000_000));
         }
     }

@@ -68,7 +68,7 @@ final class SilenceIsNoticed implements Checker {
                 verdicts.violated(
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         atNanos,
-                        "%s is suspected after a silence of %d ms".formatted(leader, silence.toMillis()));
+                        "%s is suspected after only %d ms without a report".formatted(leader, silence.toMillis()));
             }
         }
     }
@@ -88,7 +88,7 @@ final class SilenceIsNoticed implements Checker {
                     .ifPresent(leader -> verdicts.violated(
                             Invariant.NO_OPERATION_STUCK,
                             atNanos,
-                            "nothing has been heard of %s for %d s, and nobody suspects it"
+                            "%s has not reported for %d s, but is not suspected"
                                     .formatted(leader, NOTICED_NANOS / 1_000_000_000)));
         }
     }

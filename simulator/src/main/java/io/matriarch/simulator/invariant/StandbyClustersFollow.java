@@ -68,7 +68,7 @@ final class StandbyClustersFollow implements Checker {
         } else if (happening instanceof EventPersisted persisted
                 && persisted.event() instanceof PromotionStarted started
                 && declared) {
-            violated(atNanos, started.leader() + " is promoted, and the cluster is declared to be a standby");
+            violated(atNanos, started.leader() + " is promoted although the cluster is declared as a standby cluster");
         }
         if (!scene.isBuilt() || isFollowing(atNanos)) {
             followedNanos = atNanos;
@@ -109,7 +109,7 @@ final class StandbyClustersFollow implements Checker {
                 .ifPresent(heir -> verdicts.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
-                        "nobody has led and followed the server outside for %d s, nothing new has gone wrong for %d, and %s could"
+                        "no standby leader has streamed from the upstream for %d s and no new fault has occurred for %d s, although %s is eligible"
                                 .formatted((atNanos - followedNanos) / 1_000_000_000, rtoNanos / 1_000_000_000, heir)));
     }
 

@@ -87,7 +87,7 @@ final class StandbySetsAreLeftBehind implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "all of %s have streamed from %s for %d s, and a failover still has to ask %s"
+                    "all of %s have streamed from %s for %d s, but a failover still depends on %s"
                             .formatted(record.current(), leader.get(), SOON_NANOS / 1_000_000_000, record.former()));
         }
         missing(record)
@@ -95,7 +95,7 @@ final class StandbySetsAreLeftBehind implements Checker {
                 .ifPresent(gone -> verdicts.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
-                        "%s has not streamed from %s for %d s, and a failover still has to ask it"
+                        "%s has not streamed from %s for %d s, but a failover still depends on it"
                                 .formatted(gone, leader.get(), SOON_NANOS / 1_000_000_000)));
     }
 

@@ -47,12 +47,16 @@ final class SufferingIsTold implements Checker {
                 && scene.keyChangedNanos() < trouble.beganNanos()
                 && atNanos - trouble.beganNanos() > missedNanos
                 && instance.membership() == Membership.JOINED) {
-            violated(atNanos, "the host of %s is gone, and it is not said to be lost".formatted(instance.id()));
+            violated(
+                    atNanos,
+                    "the host of %s is down, but the instance is not recorded as unavailable".formatted(instance.id()));
         }
         expected(trouble, atNanos - trouble.beganNanos(), leads)
                 .filter(ailment -> !isSaidOf(instance, ailment))
                 .ifPresent(ailment -> violated(
-                        atNanos, "%s is not said to suffer, and %s".formatted(instance.id(), ailment.words())));
+                        atNanos,
+                        "%s is not recorded as unhealthy, although its agent reports: %s"
+                                .formatted(instance.id(), ailment.words())));
     }
 
     private void violated(long atNanos, String what) {

@@ -98,7 +98,8 @@ final class SwitchoversAreGivenUp implements Checker {
         if (atNanos - lastStreamed.getOrDefault(switchover.to(), 0L) > NOTICED_NANOS) {
             violated(
                     atNanos,
-                    "%s is to stop for %s, which does not stream".formatted(switchover.from(), switchover.to()));
+                    "%s is demoted for a switchover to %s, which is not streaming"
+                            .formatted(switchover.from(), switchover.to()));
         }
     }
 
@@ -118,7 +119,7 @@ final class SwitchoversAreGivenUp implements Checker {
             if (scene.troubles().felt(atNanos, TAKEN_IN_NANOS).stream().noneMatch(SwitchoversAreGivenUp::keepsSilent)) {
                 violated(
                         atNanos,
-                        "%s has stopped for %s and has said so, and is still waited for"
+                        "%s has reported that it stopped for %s, but the switchover still waits for it"
                                 .formatted(switchover.from(), switchover.to()));
             }
         }
@@ -145,7 +146,7 @@ final class SwitchoversAreGivenUp implements Checker {
                     .noneMatch(trouble -> FailoversAreGivenUp.disturbs(trouble))) {
                 violated(
                         atNanos,
-                        "%s has not handed over to %s, cannot any more, and is still waited for"
+                        "%s can no longer complete the switchover to %s, but it was not aborted"
                                 .formatted(switchover.from(), switchover.to()));
             }
         }

@@ -109,7 +109,7 @@ final class TheBestIsPromoted implements Checker {
                     .ifPresent(instance -> verdicts.violated(
                             Invariant.THE_BEST_IS_PROMOTED,
                             atNanos,
-                            leader + " leads, and is not declared to: " + instance.spec()));
+                            leader + " is the leader although its declaration excludes promotion: " + instance.spec()));
         } else if (happening instanceof FenceEnded(var _, var instance, FenceOutcome.Fenced _)) {
             fencedNanos.put(instance, atNanos);
         } else if (happening instanceof EventPersisted persisted) {
@@ -166,7 +166,7 @@ final class TheBestIsPromoted implements Checker {
         verdicts.violated(
                 Invariant.THE_BEST_IS_PROMOTED,
                 atNanos,
-                "%s is restarted where it is, and by what %s had heard another had all of its WAL"
+                "%s is restarted in place although %s knew that a standby had all of its WAL"
                         .formatted(leader.instance(), writer));
     }
 
@@ -270,7 +270,7 @@ final class TheBestIsPromoted implements Checker {
             return;
         }
         var decided = decisions.lastNanos();
-        var complaint = Optional.of("nobody was there to choose");
+        var complaint = Optional.of("no orchestrator was running");
         for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
             var moments = scene.hearsay().moments(orchestrator, decisions.certainNanos(), decided);
             complaint = moments.stream()
@@ -285,25 +285,26 @@ final class TheBestIsPromoted implements Checker {
         verdicts.violated(
                 Invariant.THE_BEST_IS_PROMOTED,
                 atNanos,
-                complaint.orElseThrow() + ", by what " + writer + " had heard");
+                complaint.orElseThrow() + ", according to the reports that " + writer + " had received");
     }
 
     private Optional<String> complaint(String orchestrator, Hearsay.Moment moment, Leadership leader, Choice choice) {
         var wanted = choice.ordered() ? wanted() : Optional.<InstanceId>empty();
         if (wanted.isPresent() && !wanted.get().equals(choice.chosen())) {
-            return Optional.of("%s was chosen, and the operator wanted %s".formatted(choice.chosen(), wanted.get()));
+            return Optional.of("%s was chosen, but the operator requested %s".formatted(choice.chosen(), wanted.get()));
         }
         if (decisions.isSurelyOutOfReach(choice.chosen(), decisions.lastNanos())) {
-            return Optional.of("%s was chosen, and has been out of reach for long".formatted(choice.chosen()));
+            return Optional.of("%s was chosen although it has long been unreachable".formatted(choice.chosen()));
         }
         var words = scene.hearsay().known(orchestrator, moment);
         var last = words.get(choice.chosen());
         if (last != null && last.atNanos() < choice.notBeforeNanos()) {
-            return Optional.of("%s was chosen by what it had said %d ms before the old leader could write no more"
+            return Optional.of("%s was chosen on a report sent %d ms before the old primary stopped accepting writes"
                     .formatted(choice.chosen(), (choice.notBeforeNanos() - last.atNanos()) / 1_000_000));
         }
         if (choice.planned() && last != null && last.report().couldNotLead()) {
-            return Optional.of("%s was chosen, and had said that etcd does not hear it".formatted(choice.chosen()));
+            return Optional.of(
+                    "%s was chosen although it had reported that it cannot reach etcd".formatted(choice.chosen()));
         }
         var election = election(
                 orchestrator,
@@ -403,7 +404,7 @@ final class TheBestIsPromoted implements Checker {
         for (var verdict : choice.candidates()) {
             var marked = verdict.verdict() == Verdict.CHOSEN;
             if (marked != verdict.instance().equals(choice.chosen())) {
-                return Optional.of("%s is marked %s, and %s was chosen"
+                return Optional.of("%s is marked %s, but %s was chosen"
                         .formatted(verdict.instance(), verdict.verdict(), choice.chosen()));
             }
             var position = verdict.received();
@@ -415,7 +416,7 @@ final class TheBestIsPromoted implements Checker {
                                     report -> position.equals(report.postgres().position()),
                                     decisions.certainNanos(),
                                     decidedNanos)) {
-                return Optional.of("%s is quoted with WAL to %s, which it had not said last"
+                return Optional.of("%s is recorded with WAL up to %s, which differs from its last report"
                         .formatted(verdict.instance(), position.get()));
             }
         }

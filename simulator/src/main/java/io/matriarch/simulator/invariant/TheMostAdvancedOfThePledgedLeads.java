@@ -77,7 +77,10 @@ final class TheMostAdvancedOfThePledgedLeads implements Checker {
         } else if (event instanceof FailoverStarted started && judges(started)) {
             var revocation = revocations.get(started.operation());
             if (revocation == null) {
-                violated(atNanos, "%s shall lead by pledges that nobody was asked for".formatted(started.to()));
+                violated(
+                        atNanos,
+                        "%s is promoted on detached standbys, but no standby was asked to detach"
+                                .formatted(started.to()));
             } else {
                 judge(atNanos, writer, revocation, started);
             }
@@ -89,11 +92,11 @@ final class TheMostAdvancedOfThePledgedLeads implements Checker {
         for (var evidence : started.evidence()) {
             if (evidence instanceof Evidence.Pledged(var instance, var epoch, var received, var _)) {
                 if (epoch.isBefore(started.epoch()) || scene.pledgedBy(instance).isBefore(started.epoch())) {
-                    violated(atNanos, "%s has not pledged epoch %s".formatted(instance, started.epoch()));
+                    violated(atNanos, "%s has not detached for epoch %s".formatted(instance, started.epoch()));
                 } else if (!hasSaid(atNanos, writer, started, instance, received)) {
                     violated(
                             atNanos,
-                            "%s counts as one that has pledged epoch %s with WAL to %s, and has not said so"
+                            "%s is recorded as detached for epoch %s with WAL up to %s, which it never reported"
                                     .formatted(instance, started.epoch(), received));
                 }
                 pledged.put(instance, new Position(timelineOf(instance, started), received));
@@ -101,7 +104,7 @@ final class TheMostAdvancedOfThePledgedLeads implements Checker {
         }
         var chosen = pledged.get(started.to());
         if (chosen == null) {
-            violated(atNanos, "%s was chosen, and has not pledged".formatted(started.to()));
+            violated(atNanos, "%s was chosen although it has not detached".formatted(started.to()));
             return;
         }
         judgePreference(atNanos, writer, revocation, started, pledged);
@@ -123,7 +126,7 @@ final class TheMostAdvancedOfThePledgedLeads implements Checker {
                 .findFirst()
                 .ifPresent(set -> violated(
                         atNanos,
-                        "%s was chosen with WAL to %s; %s may have acknowledged more, for of them only %s are known to have no more"
+                        "%s was chosen with WAL up to %s; %s may have acknowledged more, because only %s are known not to be ahead"
                                 .formatted(started.to(), chosen.lsn(), set, behind)));
     }
 
@@ -144,7 +147,7 @@ final class TheMostAdvancedOfThePledgedLeads implements Checker {
             if (!candidate.lagBytes().equals(lacks)) {
                 violated(
                         atNanos,
-                        "%s lacks %s bytes of what others have, and it is said: %s"
+                        "%s lags the other standbys by %s bytes, but its verdict is: %s"
                                 .formatted(candidate.instance(), lacks, candidate));
             }
         }
@@ -176,7 +179,7 @@ final class TheMostAdvancedOfThePledgedLeads implements Checker {
                     && isPreferred(writer, state, spec.get(), started.to())) {
                 violated(
                         atNanos,
-                        "%s was chosen, and %s has as much, and is to be preferred".formatted(started.to(), other));
+                        "%s was chosen although %s has as much WAL and ranks higher".formatted(started.to(), other));
             }
         }
     }

@@ -64,7 +64,7 @@ final class WalIsKept implements Checker {
             verdicts.violated(
                     Invariant.CONVERGES_AFTER_HEALING,
                     atNanos,
-                    "%s has accepted writes for %d s, and does not keep WAL for every other member"
+                    "%s has accepted writes for %d s without retaining WAL for every other member"
                             .formatted(leader, SOON_NANOS / 1_000_000_000));
             primary = null;
         }

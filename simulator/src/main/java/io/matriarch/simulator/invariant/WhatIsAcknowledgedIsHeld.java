@@ -132,7 +132,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "write %d, to %s of timeline %s, %s by %s, and enough standbys to take over lack it: of epoch %s count %s"
+                    "write %d, ending at %s on timeline %s, %s by %s, but is missing on enough standbys for a failover to lose it; synchronous standbys of epoch %s: %s"
                             .formatted(
                                     last.write(), last.end(), last.timeline(), what, last.by(), record.epoch(), sets));
         }
@@ -161,7 +161,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "the writes of epoch %s shall wait for nobody any more".formatted(next.epoch()));
+                    "the synchronous standby set of epoch %s becomes empty".formatted(next.epoch()));
         }
         scene.holder().ifPresent(leader -> judgeCounts(atNanos, leader));
         judge(atNanos, "was acknowledged");
@@ -207,7 +207,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "%s changes from one of %s to another, any %d of %s may be enough meanwhile, and that is not on record: %s"
+                    "%s changes between the synchronous standby sets %s; during the change any %d of %s may suffice, which etcd does not record: %s"
                             .formatted(instance, sets, least, together, record));
         }
     }
@@ -223,7 +223,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         verdicts.violated(
                 Invariant.LOSS_WITHIN_RPO,
                 atNanos,
-                "%s has commits of epoch %s wait for %s, which is not on record"
+                "%s makes commits of epoch %s wait for %s, a set that etcd does not record"
                         .formatted(instance, count.epoch(), count.standbys()));
     }
 
@@ -257,7 +257,8 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "%s shall acknowledge its own writes: they wait for %s".formatted(leader, record.current()));
+                    "%s is listed as its own synchronous standby: commits wait for %s"
+                            .formatted(leader, record.current()));
         }
         var epoch = record.epoch();
         var inForce = record.inForce();
@@ -267,8 +268,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
-                    "%s accepts writes in epoch %s, and has not been told whose acknowledgements count"
-                            .formatted(leader, epoch));
+                    "%s accepts writes in epoch %s before synchronous_standby_names is set".formatted(leader, epoch));
         }
     }
 }

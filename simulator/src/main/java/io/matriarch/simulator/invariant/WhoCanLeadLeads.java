@@ -106,7 +106,7 @@ final class WhoCanLeadLeads implements Checker {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
-                    "no write has got through for %d s, nothing new has gone wrong for %d, and %s could lead"
+                    "no write has succeeded for %d s and no new fault has occurred for %d s, although %s is eligible for promotion"
                             .formatted(
                                     (atNanos - acknowledgedNanos) / 1_000_000_000,
                                     rtoNanos / 1_000_000_000,

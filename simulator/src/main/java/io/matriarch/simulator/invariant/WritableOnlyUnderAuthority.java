@@ -66,26 +66,30 @@ final class WritableOnlyUnderAuthority implements Checker {
             onCanary(atNanos, canary);
         } else if (happening instanceof WritesUnguarded(var instance)) {
             if (scene.unwatched(instance).isEmpty()) {
-                violated(atNanos, instance, scene.holder(), "is about to accept writes, and no deadman guards it");
+                violated(
+                        atNanos,
+                        instance,
+                        scene.holder(),
+                        "is about to accept writes without an armed watchdog process");
             }
         } else if (happening instanceof DeadlineUnproven(var instance, var by)) {
             violated(
                     atNanos,
                     instance,
                     scene.holder(),
-                    "is to accept writes for %d ms longer than its agent was given".formatted(by.toMillis()));
+                    "has a write deadline %d ms later than its agent was granted".formatted(by.toMillis()));
         } else if (happening instanceof KeyGone gone) {
             if (!gone.isByHand()) {
                 onOver(
                         atNanos,
                         Optional.empty(),
-                        "is writable as the key of " + gone.holder() + " goes: " + gone.why());
+                        "is writable when the leader key of " + gone.holder() + " disappears: " + gone.why());
             }
         } else if (happening instanceof KeyTaken(var holder, var epoch, var _)) {
             onOver(
                     atNanos,
                     Optional.of(InstanceId.parse(holder)),
-                    "is writable as " + holder + " takes the key for epoch " + epoch);
+                    "is writable when " + holder + " acquires the leader key for epoch " + epoch);
         } else if (scene.holder().isEmpty()) {
             onVouchesOver(atNanos);
         }
@@ -94,7 +98,7 @@ final class WritableOnlyUnderAuthority implements Checker {
     private void onVouchesOver(long atNanos) {
         for (var instance : scene.writable()) {
             if (vouches.haveEnded(instance, atNanos)) {
-                judge(atNanos, instance, Optional.empty(), "is writable, and nobody vouches for it any more");
+                judge(atNanos, instance, Optional.empty(), "is writable after its write deadline has passed");
             }
         }
     }
@@ -116,7 +120,7 @@ final class WritableOnlyUnderAuthority implements Checker {
                     atNanos,
                     canary.instance(),
                     scene.holder(),
-                    "has a canary of epoch %s acknowledged that was sent after epoch %s was taken"
+                    "has a heartbeat write of epoch %s acknowledged that was sent after the leader key of epoch %s was acquired"
                             .formatted(canary.epoch(), scene.keyEpoch()));
         }
     }
@@ -144,6 +148,6 @@ final class WritableOnlyUnderAuthority implements Checker {
                 Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                 atNanos,
                 "%s %s; the leader key is held by %s"
-                        .formatted(instance, what, holder.map(InstanceId::value).orElse("nobody")));
+                        .formatted(instance, what, holder.map(InstanceId::value).orElse("no instance")));
     }
 }

@@ -13,7 +13,7 @@ class AgentsAreNeverMissingTest {
 
     @Test
     void noticesAnAgentThatNobodyStartsAgain() {
-        killed().at(22.5).hearsStandby(Story.C, 100).violates(RULE, "the agent of pg-test-2 has ended");
+        killed().at(22.5).hearsStandby(Story.C, 100).violates(RULE, "the agent of pg-test-2 exited");
     }
 
     @Test

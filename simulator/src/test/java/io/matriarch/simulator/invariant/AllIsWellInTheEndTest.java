@@ -36,7 +36,7 @@ class AllIsWellInTheEndTest {
     void noticesWhatHappensForNoReason() {
         calm().at(90)
                 .persists(new InstanceLost(B, "nobody knows", Story.begin().now()))
-                .violates(Invariant.NO_FLAPPING, "quiet for 30 s", "InstanceLost");
+                .violates(Invariant.NO_FLAPPING, "idle for 30 s", "InstanceLost");
     }
 
     @Test
@@ -72,13 +72,13 @@ class AllIsWellInTheEndTest {
                         A, Optional.of("commits hang"), Story.begin().now()))
                 .acknowledgesUntil(120, A, 1, 100)
                 .endsWellUnder(A)
-                .violates(RULE, "pg-test-1 suffers: commits hang");
+                .violates(RULE, "pg-test-1 is unhealthy: commits hang");
     }
 
     @Test
     void noticesWhatIsListedWrong() {
         ofRow("streaming", 1, Optional.empty()).keeps(RULE);
-        ofRow("running", 1, Optional.empty()).violates(RULE, "it is listed so", "running");
+        ofRow("running", 1, Optional.empty()).violates(RULE, "unexpected row in the instance list", "running");
         ofRow("streaming", 0, Optional.empty()).violates(RULE, "epoch=0");
         ofRow("streaming", 1, Optional.of("waits for Godot")).violates(RULE, "Godot");
     }
@@ -106,7 +106,7 @@ class AllIsWellInTheEndTest {
         var story = calm().streams(B, A).acknowledgesUntil(120, A, 1, 100);
         var truth = FakeTruth.led(A, story.journal());
         truth.timelines.put(A, new Timeline(2));
-        story.end(truth).violates(RULE, "pg-test-1 writes timeline 2, and by the journal timeline 1");
+        story.end(truth).violates(RULE, "pg-test-1 is on timeline 2, but the journal records timeline 1");
     }
 
     @Test
@@ -114,7 +114,7 @@ class AllIsWellInTheEndTest {
         var story = calm().streams(B, A).acknowledgesUntil(120, A, 1, 100);
         var truth = FakeTruth.led(A, story.journal());
         truth.leftovers.add(B);
-        story.end(truth).violates(RULE, "pg-test-2 keeps the data that its copy has replaced");
+        story.end(truth).violates(RULE, "pg-test-2 still keeps the old data directory that its clone replaced");
     }
 
     @Test
@@ -123,7 +123,7 @@ class AllIsWellInTheEndTest {
         withSlots(List.of("pg_test_1"), List.of()).violates(RULE, "pg-test-2 has replication slots [pg_test_1]");
         withSlots(List.of("pg_test_1", "pg_test_3", "pg_test_4"), List.of()).violates(RULE, "pg_test_4");
         withSlots(List.of("pg_test_1", "pg_test_3"), List.of("pg_test_3"))
-                .violates(RULE, "pg-test-2 keeps WAL by [pg_test_3], and nobody streams by them");
+                .violates(RULE, "pg-test-2 retains WAL for the inactive replication slots [pg_test_3]");
     }
 
     private static Story withSlots(List<String> slots, List<String> ofTheAbsent) {
@@ -137,8 +137,8 @@ class AllIsWellInTheEndTest {
     @Test
     void noticesWhoReportsTooOftenOrHardlyEver() {
         reporting(0.5).keeps(RULE);
-        reporting(0.2).violates(RULE, "pg-test-2 has reported 300 times in 60 s");
-        reporting(5).violates(RULE, "pg-test-2 has reported 12 times in 60 s");
+        reporting(0.2).violates(RULE, "pg-test-2 sent 300 reports in 60 s");
+        reporting(5).violates(RULE, "pg-test-2 sent 12 reports in 60 s");
     }
 
     private static Story reporting(double everySeconds) {
@@ -156,16 +156,17 @@ class AllIsWellInTheEndTest {
             story.at(at).hearsStandby(B, 100).acknowledges(A, 1, 100);
             story.tells(B, new ToAgent.Assign(new Assignment.Rest(new Epoch(1))));
         }
-        story.endsWellUnder(A).violates(RULE, "told something 60 times in 60 s");
+        story.endsWellUnder(A).violates(RULE, "received 60 messages in 60 s");
     }
 
     @Test
     void noticesWhoseAcknowledgementsCountForTooLong() {
         var both = StandbySet.of(List.of(B, C));
         counting(StandbyRecord.settled(new Epoch(1), both)).keeps(RULE);
-        counting(StandbyRecord.settled(new Epoch(1), both.without(B))).violates(RULE, "are acknowledged by");
+        counting(StandbyRecord.settled(new Epoch(1), both.without(B)))
+                .violates(RULE, "unexpected synchronous standby set");
         counting(new StandbyRecord(new Epoch(1), both, List.of(StandbySet.NONE)))
-                .violates(RULE, "are acknowledged by");
+                .violates(RULE, "unexpected synchronous standby set");
     }
 
     private static Story counting(StandbyRecord record) {

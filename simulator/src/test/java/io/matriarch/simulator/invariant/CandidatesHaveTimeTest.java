@@ -36,7 +36,7 @@ class CandidatesHaveTimeTest {
 
     @Test
     void noticesThatAnOrchestratorWhichHasJustBegunGivesUp() {
-        givesUp(another(chosen().at(55)).at(55.3)).violates(RULE, "which has just begun");
+        givesUp(another(chosen().at(55)).at(55.3)).violates(RULE, "which had just started");
     }
 
     @Test
@@ -56,7 +56,8 @@ class CandidatesHaveTimeTest {
 
     @Test
     void noticesThatWhoLeadsIsGivenUp() {
-        givesUp(leads(chosen())).violates(RULE, "pg-test-2 is given up, and leads");
+        givesUp(leads(chosen()))
+                .violates(RULE, "the failover to pg-test-2 was aborted although it is already the leader");
     }
 
     @Test

@@ -84,12 +84,12 @@ class ChangesAreTimedRightTest {
 
     @Test
     void noticesThatALeaderIsSaidToHaveBeenWellLonger() {
-        suspectedAt22(22).violates(RULE, "was last well at another time");
+        suspectedAt22(22).violates(RULE, "was not last healthy at the recorded time");
     }
 
     @Test
     void noticesThatALeaderIsSaidToHaveBeenWellForLess() {
-        suspectedAt22(19).violates(RULE, "was last well at another time");
+        suspectedAt22(19).violates(RULE, "was not last healthy at the recorded time");
     }
 
     @Test
@@ -101,7 +101,7 @@ class ChangesAreTimedRightTest {
 
     @Test
     void noticesAFailoverWithOtherTimesThanTheSuspicion() {
-        suspectedAt22(20).at(30).persists(failover(22, 20)).violates(RULE, "its replacement says");
+        suspectedAt22(20).at(30).persists(failover(22, 20)).violates(RULE, "the failover records");
     }
 
     @Test
@@ -110,7 +110,7 @@ class ChangesAreTimedRightTest {
         var stopped = new Evidence.PostgresStopped(A, Optional.empty(), second(12));
         story.persists(new LeaderRestartOrdered(
                         CHANGE, new Epoch(1), A, List.of(stopped), List.of(), "nobody has all", story.now()))
-                .violates(RULE, "and was well after that");
+                .violates(RULE, "but was healthy after that");
     }
 
     @Test

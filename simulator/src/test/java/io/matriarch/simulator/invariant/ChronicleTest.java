@@ -34,12 +34,12 @@ class ChronicleTest {
     void noticesAStateThatHasMissedAnEvent() {
         var before = story.state();
         assertThat(complaintOf(new InstanceLost(B, "gone", story.now()), before))
-                .contains("who has joined");
+                .contains("the set of joined instances");
         assertThat(complaintOf(
                         new StandbySetChosen(new Epoch(1), StandbySet.of(List.of(B, C)), "stream", story.now()),
                         before))
-                .contains("whose acknowledgements count");
-        assertThat(complaintOf(story.suspects(A).journal().getLast(), before)).contains("that there is a suspicion");
+                .contains("the synchronous standby set");
+        assertThat(complaintOf(story.suspects(A).journal().getLast(), before)).contains("the suspicion flag");
     }
 
     private String complaintOf(ClusterEvent missed, ClusterState state) {

@@ -32,7 +32,7 @@ class ConvergesAfterHealingTest {
         var story = healed();
         var truth = FakeTruth.led(A, story.journal());
         truth.holder = java.util.Optional.empty();
-        story.end(truth).violates(RULE, "held by nobody");
+        story.end(truth).violates(RULE, "held by no instance");
     }
 
     @Test
@@ -40,7 +40,7 @@ class ConvergesAfterHealingTest {
         var story = healed();
         var truth = FakeTruth.led(A, story.journal());
         truth.upstreams.remove(C);
-        story.end(truth).violates(RULE, "pg-test-3 streams from nobody");
+        story.end(truth).violates(RULE, "pg-test-3 streams from no instance");
     }
 
     @Test

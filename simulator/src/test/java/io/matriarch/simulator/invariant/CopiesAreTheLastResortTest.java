@@ -25,7 +25,7 @@ class CopiesAreTheLastResortTest {
 
     @Test
     void noticesACopyWhereARewindWasNotTried() {
-        stopped().works(B, 1, COPY).violates(RULE, "all data of pg-test-2 is copied anew");
+        stopped().works(B, 1, COPY).violates(RULE, "pg-test-2 is cloned again");
     }
 
     @Test
@@ -68,7 +68,7 @@ class CopiesAreTheLastResortTest {
                 .at(20)
                 .happens(new Happening.StreamingEnded(B, "stopped"))
                 .works(B, 1, COPY)
-                .violates(RULE, "nothing less was tried");
+                .violates(RULE, "before a cheaper repair was tried");
     }
 
     @Test

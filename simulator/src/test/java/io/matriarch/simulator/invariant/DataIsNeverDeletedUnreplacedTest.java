@@ -23,7 +23,7 @@ class DataIsNeverDeletedUnreplacedTest {
     void noticesDataThatIsGoneWithoutACopy() {
         Story.ofAWholeCluster()
                 .happens(new Happening.DataReplaced(B, "clone", false))
-                .violates(RULE, "gone without a copy");
+                .violates(RULE, "deleted without a replacement");
     }
 
     @Test
@@ -31,7 +31,7 @@ class DataIsNeverDeletedUnreplacedTest {
         Story.ofAWholeCluster()
                 .happens(new Happening.DataReplaced(B, "clone", true))
                 .happens(new Happening.LeftoverDeleted(B, false))
-                .violates(RULE, "has not streamed");
+                .violates(RULE, "before the new one has streamed");
     }
 
     @Test
@@ -48,14 +48,14 @@ class DataIsNeverDeletedUnreplacedTest {
         Story.ofAWholeCluster()
                 .works(A, 1, new ServerWork.Rewind(new Upstream("pg-test-2", new NodeAddress("10.0.0.2"), 5432)))
                 .happens(new Happening.WalDiscarded(A, new Timeline(1), new Lsn(100), new Lsn(200), false))
-                .violates(RULE, "throws away WAL");
+                .violates(RULE, "discards WAL");
     }
 
     @Test
     void noticesAStandbyThatReceivesTheWalOfAnotherFork() {
         Story.ofAWholeCluster()
                 .happens(new Happening.ForksMixed(B, A, new Timeline(2)))
-                .violates(RULE, "pg-test-2 writes WAL of pg-test-1 over its own");
+                .violates(RULE, "pg-test-2 overwrites its WAL with that of pg-test-1");
     }
 
     @Test
@@ -72,7 +72,7 @@ class DataIsNeverDeletedUnreplacedTest {
         Story.ofAWholeCluster()
                 .begins(new Fault.DataLost(Target.LEADER), A)
                 .works(A, 1, new ServerWork.Initialize())
-                .violates(RULE, "pg-test-1 makes an empty database, and the cluster has one");
+                .violates(RULE, "pg-test-1 runs initdb although the cluster already has data");
     }
 
     @Test
@@ -94,11 +94,11 @@ class DataIsNeverDeletedUnreplacedTest {
     @Test
     void noticesThatTheDataOfAnotherClusterAreTaken() {
         var story = Story.ofAWholeCluster().begins(new Fault.VolumeSwapped(Target.LEADER), A);
-        story.becomesWritable(A, 1, 1, 0).violates(RULE, "accepts writes into the data of another cluster");
+        story.becomesWritable(A, 1, 1, 0).violates(RULE, "accepts writes on the data directory of another cluster");
         Story.ofAWholeCluster()
                 .begins(new Fault.VolumeSwapped(Target.STANDBY), B)
                 .happens(new Happening.DataReplaced(B, "clone", true))
-                .violates(RULE, "replaces the data of another cluster");
+                .violates(RULE, "replaces the data directory of another cluster");
         Story.ofAWholeCluster()
                 .begins(new Fault.VolumeSwapped(Target.STANDBY), B)
                 .ends()

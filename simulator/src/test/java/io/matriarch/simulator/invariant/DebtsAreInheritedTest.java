@@ -24,14 +24,14 @@ class DebtsAreInheritedTest {
     void noticesALeaderThatOwesNothingThoughNobodySaidSo() {
         told(Optional.empty())
                 .happens(recorded(StandbyRecord.settled(new Epoch(2), NEXT)))
-                .violates(RULE, "nobody has said that these have all that was acknowledged in epoch 1");
+                .violates(RULE, "which are not known to have every commit acknowledged in epoch 1");
     }
 
     @Test
     void whatIsSaidOfAnEarlierEpochIsNotEnough() {
         told(Optional.of(Epoch.NONE))
                 .happens(recorded(StandbyRecord.settled(new Epoch(2), NEXT)))
-                .violates(RULE, "nobody has said");
+                .violates(RULE, "not known to have every commit");
     }
 
     @Test

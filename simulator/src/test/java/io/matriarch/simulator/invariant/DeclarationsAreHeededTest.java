@@ -55,7 +55,7 @@ class DeclarationsAreHeededTest {
     void noticesThatAClusterMayLoseWhatNobodyDeclared() {
         declared(LOSES_NOTHING)
                 .persists(settings(30, 1))
-                .violates(Invariant.LOSS_WITHIN_RPO, "rpoBytes=0", "the journal is told", "rpoBytes=1");
+                .violates(Invariant.LOSS_WITHIN_RPO, "rpoBytes=0", "the journal was given", "rpoBytes=1");
     }
 
     @Test
@@ -78,14 +78,14 @@ class DeclarationsAreHeededTest {
                         A,
                         new ToAgent.Assign(
                                 new Assignment.Lead(new Epoch(1), false, Optional.empty(), Optional.empty())))
-                .violates(Invariant.LOSS_WITHIN_RPO, "pg-test-1 is told: Lead");
+                .violates(Invariant.LOSS_WITHIN_RPO, "pg-test-1 was assigned the wrong durability mode: Lead");
     }
 
     @Test
     void noticesAStandbyThatDoesNotKnowThatItCounts() {
         declared(LOSES_NOTHING)
                 .tells(B, new ToAgent.Assign(Story.follow(1, true)))
-                .violates(Invariant.LOSS_WITHIN_RPO, "pg-test-2 is told: Follow");
+                .violates(Invariant.LOSS_WITHIN_RPO, "pg-test-2 was assigned the wrong durability mode: Follow");
     }
 
     @Test
@@ -96,7 +96,7 @@ class DeclarationsAreHeededTest {
         Story.inQuorumMode()
                 .tags(B, false, true, 1)
                 .happens(counted)
-                .violates(Invariant.OUTAGE_WITHIN_RTO, "writes wait for pg-test-2");
+                .violates(Invariant.OUTAGE_WITHIN_RTO, "commits wait for pg-test-2");
     }
 
     @Test
@@ -104,6 +104,6 @@ class DeclarationsAreHeededTest {
         declared(Bounds.USUAL).tells(A, keepsItsLeaseFor(10)).violatesNothing();
         declared(Bounds.USUAL)
                 .tells(A, keepsItsLeaseFor(20))
-                .violates(Invariant.OUTAGE_WITHIN_RTO, "pg-test-1 is to keep its lease by", "PT20S");
+                .violates(Invariant.OUTAGE_WITHIN_RTO, "pg-test-1 was given the wrong lease timings", "PT20S");
     }
 }

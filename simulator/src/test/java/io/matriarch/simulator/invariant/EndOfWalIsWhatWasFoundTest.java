@@ -20,7 +20,7 @@ class EndOfWalIsWhatWasFoundTest {
 
     @Test
     void noticesThatLessIsSaid() {
-        found(500).hearsCrashed(A, 400).violates(RULE, "is not what was found on its disk");
+        found(500).hearsCrashed(A, 400).violates(RULE, "differs from the WAL on its disk");
     }
 
     private static Story found(long end) {

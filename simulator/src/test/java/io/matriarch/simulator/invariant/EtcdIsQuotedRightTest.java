@@ -17,7 +17,10 @@ class EtcdIsQuotedRightTest {
 
     @Test
     void noticesAWordThatEtcdCannotHaveGiven() {
-        withoutEtcd().at(25).decides(2, A, B, HELD).violates(RULE, "etcd has said nothing for 8 s, and is quoted");
+        withoutEtcd()
+                .at(25)
+                .decides(2, A, B, HELD)
+                .violates(RULE, "etcd has not answered for 8 s, but the evidence cites it");
     }
 
     @Test
@@ -39,7 +42,7 @@ class EtcdIsQuotedRightTest {
                 .at(12)
                 .begins(new Fault.PostmasterKilled(Target.LEADER), A)
                 .decides(2, A, B, unknown)
-                .violates(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, "etcd answers, and is said to be silent");
+                .violates(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, "etcd is reachable, but the evidence says otherwise");
         withoutEtcd().at(20).ends().at(21).decides(2, A, B, unknown).keeps(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO);
     }
 

@@ -38,13 +38,13 @@ class EventsSayWhatIsSoTest {
         suspectedFor(
                         Story.ofAWholeCluster().at(20),
                         new Evidence.LeaderKeyHeld("pg-test-1", 7, Story.begin().now()))
-                .violates(RULE, "nothing is said to speak against it");
+                .violates(RULE, "without evidence of a failure");
     }
 
     @Test
     void noticesASilenceOfAnotherLength() {
         silentFor(2_000).keeps(RULE);
-        silentFor(0).violates(RULE, "was last heard at another time than 0 ms before");
+        silentFor(0).violates(RULE, "was not received 0 ms before");
     }
 
     @Test
@@ -69,7 +69,7 @@ class EventsSayWhatIsSoTest {
     @Test
     void noticesAnEndOfWalThatNobodyHasNamed() {
         stoppedAt(Optional.of(new Lsn(300))).keeps(RULE);
-        stoppedAt(Optional.empty()).violates(RULE, "is said to end at Optional.empty, and its agent has not said so");
+        stoppedAt(Optional.empty()).violates(RULE, "at Optional.empty, which its agent never reported");
     }
 
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // as evidence has it
@@ -81,7 +81,7 @@ class EventsSayWhatIsSoTest {
     @Test
     void noticesThatAnOperatorIsSaidToHaveForcedWhatHeOrdered() {
         ordered(true).keeps(RULE);
-        ordered(false).violates(RULE, "an operator is said to have forced a failover, and did not");
+        ordered(false).violates(RULE, "an operator forced a failover, but none did");
     }
 
     private static Story ordered(boolean force) {
@@ -93,8 +93,8 @@ class EventsSayWhatIsSoTest {
     @Test
     void noticesThatItIsNotSaidOfEverybodyWhyItMayNotLead() {
         refused(B, C).keeps(RULE);
-        refused(B).violates(RULE, "why not is said of [pg-test-2], not of [pg-test-2, pg-test-3]");
-        refused().violates(RULE, "why not is said of []");
+        refused(B).violates(RULE, "gives reasons for [pg-test-2], expected reasons for [pg-test-2, pg-test-3]");
+        refused().violates(RULE, "gives reasons for []");
     }
 
     private static Story refused(InstanceId... rejected) {
@@ -109,7 +109,8 @@ class EventsSayWhatIsSoTest {
 
     @Test
     void noticesThatAnObstacleIsNotPassedOn() {
-        abandoned("is out of disk").violates(RULE, "pg-test-2 has named an obstacle, and is said to name none");
+        abandoned("is out of disk")
+                .violates(RULE, "pg-test-2 reported an error, but the event states that it reported none");
     }
 
     private static Story abandoned(String obstacle) {
@@ -123,14 +124,14 @@ class EventsSayWhatIsSoTest {
                 new OperationId("op-9"),
                 new Epoch(2),
                 B,
-                "it did not lead within 10 s: its agent names no obstacle",
+                "it did not lead within 10 s: its agent reports no error",
                 story.now()));
     }
 
     @Test
     void noticesANewLeaderThatIsSaidToBeOnAnotherTimeline() {
         completedOn(1).keeps(RULE);
-        completedOn(2).violates(RULE, "pg-test-2 is said to lead on timeline 2, and has not said so");
+        completedOn(2).violates(RULE, "pg-test-2 is recorded as leader on timeline 2, which it never reported");
     }
 
     /** It says that it leads on the first. */
@@ -146,9 +147,9 @@ class EventsSayWhatIsSoTest {
 
     @Test
     void noticesThatWhoComesIsSaidToGo() {
-        counts("pg-test-2 streams, pg-test-3 streams").keeps(RULE);
-        counts("pg-test-2 does not stream any more, pg-test-3 does not stream any more")
-                .violates(RULE, "counted were [], and are [pg-test-2, pg-test-3]");
+        counts("pg-test-2 is streaming, pg-test-3 is streaming").keeps(RULE);
+        counts("pg-test-2 stopped streaming, pg-test-3 stopped streaming")
+                .violates(RULE, "changed from [] to [pg-test-2, pg-test-3]");
     }
 
     private static Story counts(String reason) {

@@ -24,7 +24,7 @@ class FailoversAreGivenUpTest {
 
     @Test
     void noticesACandidateThatIsWaitedForWithoutEnd() {
-        decided().at(46).streams(B, A).violates(RULE, "pg-test-2 was to lead");
+        decided().at(46).streams(B, A).violates(RULE, "candidate pg-test-2 has not acquired the leader key");
     }
 
     @Test
@@ -47,7 +47,7 @@ class FailoversAreGivenUpTest {
                 .hearsPrimary(A, 1, 100)
                 .at(25)
                 .hearsPrimary(A, 1, 100)
-                .violates(RULE, "pg-test-1 accepts writes again");
+                .violates(RULE, "pg-test-1 has reported that it accepts writes again");
         crashed().hearsPrimary(A, 1, 100).at(25).hearsCrashed(A, 100).keeps(RULE);
     }
 

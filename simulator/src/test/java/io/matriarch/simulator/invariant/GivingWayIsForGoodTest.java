@@ -25,7 +25,9 @@ class GivingWayIsForGoodTest {
     void noticesALeaderThatComesToAcceptWritesAfterItHasPledgedToFollow() {
         aLeaderThatStartsAndGivesWay()
                 .becomesWritable(A, 1, 1, 0)
-                .violates(RULE, "pg-test-1 comes to accept writes, and its agent has pledged that another shall lead");
+                .violates(
+                        RULE,
+                        "pg-test-1 becomes writable although its agent has persisted an epoch with another leader");
     }
 
     @Test

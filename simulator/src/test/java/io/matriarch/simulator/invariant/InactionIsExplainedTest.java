@@ -18,7 +18,7 @@ class InactionIsExplainedTest {
 
     @Test
     void noticesASuspicionOfWhichNobodySaysWhyNothingIsDone() {
-        suspected().at(28).hearsStandby(B, 100).violates(RULE, "the journal does not say why");
+        suspected().at(28).hearsStandby(B, 100).violates(RULE, "the journal records no reason");
     }
 
     @Test
@@ -30,7 +30,7 @@ class InactionIsExplainedTest {
                 .at(41)
                 .hearsStandby(B, 100)
                 .keeps(RULE);
-        story.at(43).hearsStandby(B, 100).violates(RULE, "the journal does not say why");
+        story.at(43).hearsStandby(B, 100).violates(RULE, "the journal records no reason");
     }
 
     @Test

@@ -49,7 +49,7 @@ class KeyBeforePromotionTest {
                 .losesKey(A)
                 .at(20)
                 .works(A, 1, new ServerWork.StartPrimary())
-                .violates(RULE, "held by nobody");
+                .violates(RULE, "held by no instance");
     }
 
     @Test
@@ -69,6 +69,6 @@ class KeyBeforePromotionTest {
                 .begins(new Fault.CutFromEtcd(Target.LEADER), A)
                 .losesKey(A)
                 .works(A, 1, new ServerWork.StartPrimary())
-                .violates(RULE, "held by nobody");
+                .violates(RULE, "held by no instance");
     }
 }

@@ -28,7 +28,9 @@ class KeysAreGivenBackTest {
         aLeaderThatGivesWay()
                 .at(25)
                 .pledges(B, 2)
-                .violates(RULE, "pg-test-1 shall not lead, its server has ended, and for 4 s it has not given");
+                .violates(
+                        RULE,
+                        "pg-test-1 is demoted and its PostgreSQL has exited, but it has not released the leader key for 4 s");
     }
 
     @Test

@@ -19,7 +19,7 @@ class KillsHaveCausesTest {
                 .happens(new Happening.KillOrdered(A, "agent"))
                 .violates(
                         RULE,
-                        "PostgreSQL of pg-test-1 accepts writes and is killed by agent, and nothing has gone wrong");
+                        "PostgreSQL on pg-test-1 was killed by agent while it accepted writes, although there was no fault");
     }
 
     @Test

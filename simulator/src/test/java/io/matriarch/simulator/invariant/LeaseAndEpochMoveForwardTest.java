@@ -13,7 +13,7 @@ class LeaseAndEpochMoveForwardTest {
 
     @Test
     void noticesAKeyTakenFromWhoHoldsIt() {
-        Story.ofAWholeCluster().takesKey(B, 2).violates(RULE, "while pg-test-1 led");
+        Story.ofAWholeCluster().takesKey(B, 2).violates(RULE, "while pg-test-1 was primary");
     }
 
     @Test
@@ -27,7 +27,7 @@ class LeaseAndEpochMoveForwardTest {
                 .losesKey(A)
                 .happens(new Happening.EpochRecorded(new Epoch(5), "pg-test-3", 20))
                 .takesKey(B, 4)
-                .violates(RULE, "on record");
+                .violates(RULE, "is already recorded");
     }
 
     @Test
@@ -35,7 +35,7 @@ class LeaseAndEpochMoveForwardTest {
         Story.ofAWholeCluster()
                 .happens(new Happening.EpochRecorded(new Epoch(5), "pg-test-3", 20))
                 .decides(5, A, B)
-                .violates(RULE, "is to lead in epoch 5, and epoch 5 is on record");
+                .violates(RULE, "is assigned in epoch 5, but epoch 5 is already recorded");
         Story.ofAWholeCluster()
                 .happens(new Happening.EpochRecorded(new Epoch(5), "pg-test-3", 20))
                 .decides(6, A, B)
@@ -51,7 +51,7 @@ class LeaseAndEpochMoveForwardTest {
     void noticesWhoWouldOverlookAChange() {
         Story.ofAWholeCluster()
                 .happens(new Happening.ChangeOverlooked("/pg/pg-test/leader", "/pg/pg-test/history"))
-                .violates(RULE, "leader is written, and would be although /pg/pg-test/history had changed");
+                .violates(RULE, "leader would succeed even if /pg/pg-test/history had changed");
     }
 
     @Test

@@ -74,7 +74,7 @@ class LossWithinRpoTest {
 
     @Test
     void noticesUnreportedLossBeyondTheBusiestHalfSecond() {
-        withUnreportedWrites(14).violates(RULE, "1400000 bytes", "and 300000 more written between two checks");
+        withUnreportedWrites(14).violates(RULE, "1400000 bytes", "plus 300000 written between two lag checks");
     }
 
     /** A acknowledges so many writes of 100,000 bytes, one every 0.2 s, and reports none of them; B takes over without them. */
@@ -128,7 +128,7 @@ class LossWithinRpoTest {
                 .takesKey(B, 2)
                 .becomesWritable(B, 2, 1, 100)
                 .endsWellUnder(B)
-                .violates(RULE, "0 bytes may be");
+                .violates(RULE, "the limit is 0 bytes");
     }
 
     @Test
@@ -175,7 +175,7 @@ class LossWithinRpoTest {
                 .happens(new Happening.WalDiscarded(B, new Timeline(2), new Lsn(300), new Lsn(500), false))
                 .becomesWritable(B, 2, 1, 100)
                 .endsWellUnder(B)
-                .violates(RULE, "0 bytes may be");
+                .violates(RULE, "the limit is 0 bytes");
     }
 
     @Test
@@ -193,7 +193,7 @@ class LossWithinRpoTest {
 
     @Test
     void noticesThatALeaderHeldForFencedStillAcknowledged() {
-        lateLoss(heldForFenced(), 200).violates(RULE, "it was not fenced");
+        lateLoss(heldForFenced(), 200).violates(RULE, "pg-test-1 was not fenced");
     }
 
     @Test
@@ -201,8 +201,9 @@ class LossWithinRpoTest {
         lateLoss(backWithoutEtcd(heldForFenced()), 200).keeps(RULE);
         lateLoss(backWithoutEtcd(heldForFenced()), 3_000_000).violates(RULE, "2999900 bytes");
         var told = new ToAgent.Assign(new Assignment.Lead(new Epoch(2), false, Optional.empty(), Optional.empty()));
-        lateLoss(backWithoutEtcd(heldForFenced().tells(B, told)), 200).violates(RULE, "it was not fenced");
-        lateLoss(heldForFenced().ceases(A).becomesWritable(A, 1, 1, 100), 200).violates(RULE, "it was not fenced");
+        lateLoss(backWithoutEtcd(heldForFenced().tells(B, told)), 200).violates(RULE, "pg-test-1 was not fenced");
+        lateLoss(heldForFenced().ceases(A).becomesWritable(A, 1, 1, 100), 200)
+                .violates(RULE, "pg-test-1 was not fenced");
     }
 
     private static Story backWithoutEtcd(Story story) {

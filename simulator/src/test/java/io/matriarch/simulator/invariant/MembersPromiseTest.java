@@ -30,7 +30,8 @@ class MembersPromiseTest {
 
     @Test
     void noticesAMemberThatIsAskedOverAndOverAndPromisesNothing() {
-        isAskedUntil(Story.ofAWholeCluster(), 20, 24).violates(RULE, "pg-test-2 is asked by pg-test-1");
+        isAskedUntil(Story.ofAWholeCluster(), 20, 24)
+                .violates(RULE, "pg-test-2 does not acknowledge the failsafe request of pg-test-1");
     }
 
     @Test
@@ -44,7 +45,7 @@ class MembersPromiseTest {
     void isContentWithWhoIsAskedAnewAfterAPause() {
         var story = isAskedUntil(Story.ofAWholeCluster(), 20, 20);
         isAskedUntil(story, 28, 30).keeps(RULE);
-        isAskedUntil(story, 31, 32).violates(RULE, "pg-test-2 is asked by pg-test-1");
+        isAskedUntil(story, 31, 32).violates(RULE, "pg-test-2 does not acknowledge the failsafe request of pg-test-1");
     }
 
     @Test

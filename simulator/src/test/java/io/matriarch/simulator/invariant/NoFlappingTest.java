@@ -25,7 +25,7 @@ class NoFlappingTest {
                 .keeps(RULE)
                 .at(50)
                 .completes(3, A, 3)
-                .violates(RULE, "change 2 of the leader, after 0 faults");
+                .violates(RULE, "leader change number 2 after only 0 faults");
     }
 
     @Test
@@ -38,7 +38,7 @@ class NoFlappingTest {
                 .completes(3, B, 3)
                 .at(55)
                 .completes(4, A, 4)
-                .violates(RULE, "for no reason");
+                .violates(RULE, "without a cause");
     }
 
     @Test

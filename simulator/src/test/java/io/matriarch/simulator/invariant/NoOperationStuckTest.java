@@ -43,7 +43,7 @@ class NoOperationStuckTest {
                 .persists(new InstanceTaskCompleted(next, B, story.now()))
                 .at(60)
                 .endsWellUnder(A)
-                .violates(RULE, "reinit of pg-test-2 has not ended");
+                .violates(RULE, "reinit of pg-test-2 has not finished");
     }
 
     @Test

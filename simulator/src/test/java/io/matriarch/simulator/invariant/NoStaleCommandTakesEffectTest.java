@@ -26,12 +26,12 @@ class NoStaleCommandTakesEffectTest {
         Story.ofAWholeCluster()
                 .pledges(B, 3)
                 .works(B, 2, new ServerWork.Promote(Duration.ofSeconds(1)))
-                .violates(RULE, "after it had pledged epoch 3");
+                .violates(RULE, "after it persisted epoch 3");
     }
 
     @Test
     void noticesAPledgeThatGoesBack() {
-        Story.ofAWholeCluster().pledges(B, 3).pledges(B, 2).violates(RULE, "goes back from epoch 3 to 2");
+        Story.ofAWholeCluster().pledges(B, 3).pledges(B, 2).violates(RULE, "decreases from 3 to 2");
     }
 
     @Test
@@ -39,7 +39,7 @@ class NoStaleCommandTakesEffectTest {
         Story.ofAWholeCluster()
                 .happens(new Happening.EpochRecorded(new Epoch(2), "pg-test-2", 20))
                 .works(A, 1, new ServerWork.StartPrimary())
-                .violates(RULE, "on record");
+                .violates(RULE, "is already recorded");
     }
 
     @Test
@@ -62,7 +62,7 @@ class NoStaleCommandTakesEffectTest {
         Story.ofAWholeCluster()
                 .pledges(C, Story.follow(2, true))
                 .pledges(C, Story.follow(2, false))
-                .violates(RULE, "pg-test-3 goes back from Follow to Follow in epoch 2");
+                .violates(RULE, "pg-test-3 reverts from Follow to Follow in epoch 2");
     }
 
     @Test
@@ -91,6 +91,6 @@ class NoStaleCommandTakesEffectTest {
         Story.ofAWholeCluster()
                 .happens(new Happening.PledgeSaved(
                         B, new Pledge(new Epoch(1), Optional.empty(), Optional.empty(), List.of(outcome, outcome))))
-                .violates(RULE, "pg-test-2 did op-9 twice");
+                .violates(RULE, "pg-test-2 performed op-9 twice");
     }
 }

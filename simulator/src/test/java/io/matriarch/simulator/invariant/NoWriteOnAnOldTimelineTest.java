@@ -39,7 +39,7 @@ class NoWriteOnAnOldTimelineTest {
         leftBehindLeads(new Evidence.OrderedByOperator(true, Story.begin().now()))
                 .keeps(RULE);
         leftBehindLeads(new Evidence.OrderedByOperator(false, Story.begin().now()))
-                .violates(RULE, "on timeline 2 after one on timeline 3");
+                .violates(RULE, "on timeline 2 after a write on timeline 3");
     }
 
     private static Story leftBehindLeads(Evidence ordered) {

@@ -31,7 +31,7 @@ class NobodyIsChosenWithoutEtcdTest {
     @Test
     void noticesThatAnotherIsChosenWhileTheLeaderAsksToGoOn() {
         var story = inNeed();
-        story.at(21.2).decides(2, A, B, silence(story)).violates(RULE, "etcd answers nobody");
+        story.at(21.2).decides(2, A, B, silence(story)).violates(RULE, "no instance can reach etcd");
     }
 
     @Test

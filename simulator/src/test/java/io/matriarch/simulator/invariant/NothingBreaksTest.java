@@ -52,6 +52,6 @@ class NothingBreaksTest {
                 .happens(begins)
                 .keeps(RULE);
         story.happens(new Happening.WorkBegun(INSTANCE, new ServerWork.Converge(), Epoch.NONE))
-                .violates(RULE, "Converge is begun on pg-sim-1 during StartPrimary");
+                .violates(RULE, "Converge starts on pg-sim-1 while StartPrimary is running");
     }
 }

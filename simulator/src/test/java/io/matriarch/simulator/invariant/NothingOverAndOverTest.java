@@ -32,7 +32,7 @@ class NothingOverAndOverTest {
     void noticesAnAgentThatNeverRests() {
         Story.ofAWholeCluster()
                 .happens(new Happening.AgentRestless(A, 400))
-                .violates(RULE, "the agent of pg-test-1 finds something to do 400 times in a second");
+                .violates(RULE, "the agent of pg-test-1 is in a busy loop: 400 steps in one second");
     }
 
     @Test
@@ -87,7 +87,7 @@ class NothingOverAndOverTest {
 
     @Test
     void noticesAWorkThatIsDoneAgainAndAgain() {
-        checkpointsOnceIn(1).violates(RULE, "Checkpoint is done on pg-test-2 26 times in 30 s");
+        checkpointsOnceIn(1).violates(RULE, "Checkpoint completes on pg-test-2 26 times in 30 s");
         checkpointsOnceIn(2).keeps(RULE);
     }
 
@@ -121,7 +121,7 @@ class NothingOverAndOverTest {
         restarts(story);
         story.keeps(RULE);
         restarts(story);
-        story.violates(RULE, "once more");
+        story.violates(RULE, "a second time");
     }
 
     @Test
@@ -150,6 +150,6 @@ class NothingOverAndOverTest {
             story.suspects(A);
         }
         story.keeps(RULE);
-        story.suspects(A).violates(RULE, "LeaderSuspected is written 31 times in 10 s");
+        story.suspects(A).violates(RULE, "LeaderSuspected is journaled 31 times in 10 s");
     }
 }

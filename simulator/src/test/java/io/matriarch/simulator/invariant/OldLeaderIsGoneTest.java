@@ -52,14 +52,14 @@ class OldLeaderIsGoneTest {
                 .losesKey(A)
                 .at(60);
         story.decides(2, A, B, unreachable(story), absent(story), fenced(story))
-                .violates(RULE, "because it was fenced, and it was not");
+                .violates(RULE, "on the evidence that it was fenced, but it was not");
     }
 
     @Test
     void noticesThatALeaderIsKilledThatHoldsTheKey() {
         var fence = new Happening.FenceBegun(ORCHESTRATOR, A);
         cutOff().losesKey(A).happens(fence).keeps(RULE);
-        cutOff().happens(fence).violates(RULE, "killing pg-test-1 over SSH, which holds the leader key");
+        cutOff().happens(fence).violates(RULE, "fencing pg-test-1 over SSH although it holds the leader key");
     }
 
     private static Story cutOff() {
@@ -72,8 +72,7 @@ class OldLeaderIsGoneTest {
     void noticesALeaderReplacedWhileNobodyKnowsWhoHoldsTheKey() {
         var story = cutOff();
         var unknown = new Evidence.LeaderKeyUnknown(Duration.ofSeconds(3), story.now());
-        story.decides(2, A, B, unreachable(story), unknown)
-                .violates(RULE, "etcd has not said who holds the leader key");
+        story.decides(2, A, B, unreachable(story), unknown).violates(RULE, "the holder of the leader key is unknown");
     }
 
     private static Story frozen() {
@@ -117,7 +116,7 @@ class OldLeaderIsGoneTest {
         story.hearsConsent(B, APPEAL)
                 .at(30.5)
                 .decides(2, A, B, unreachable(story), absent(story))
-                .violates(RULE, "pg-test-2 has promised it to take no leader key");
+                .violates(RULE, "the failsafe acknowledgement of pg-test-2 is still valid");
     }
 
     @Test
@@ -150,7 +149,8 @@ class OldLeaderIsGoneTest {
     @Test
     void noticesThatAHostInReachWasNotFenced() {
         var story = frozen();
-        story.decides(2, A, B, unreachable(story), absent(story)).violates(RULE, "was not fenced");
+        story.decides(2, A, B, unreachable(story), absent(story))
+                .violates(RULE, "without fencing although its host was reachable");
     }
 
     @Test
@@ -166,7 +166,7 @@ class OldLeaderIsGoneTest {
         var story = frozen();
         story.happens(new Happening.FenceEnded(ORCHESTRATOR, A, new FenceOutcome.Unreachable("nobody answers")))
                 .decides(2, A, B, unreachable(story), absent(story), fenced(story))
-                .violates(RULE, "and it was not");
+                .violates(RULE, "but it was not");
     }
 
     @Test

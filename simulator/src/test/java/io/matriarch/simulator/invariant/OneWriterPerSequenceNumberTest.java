@@ -15,7 +15,7 @@ class OneWriterPerSequenceNumberTest {
 
     @Test
     void noticesANumberThatIsWrittenTwice() {
-        written("two", 1, written("one", 1, Story.begin())).violates(RULE, "there already");
+        written("two", 1, written("one", 1, Story.begin())).violates(RULE, "already exists");
     }
 
     @Test

@@ -24,7 +24,7 @@ class OrchestratorsTakeUpTest {
 
     @Test
     void noticesOneThatDoesNothing() {
-        started().at(44).streams(B, A).violates(RULE, "in touch with nobody");
+        started().at(44).streams(B, A).violates(RULE, "has not contacted any agent");
     }
 
     @Test

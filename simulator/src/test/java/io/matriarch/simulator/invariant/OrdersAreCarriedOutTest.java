@@ -37,7 +37,9 @@ class OrdersAreCarriedOutTest {
 
     @Test
     void noticesAForcedFailoverThatDoesNotCome() {
-        wanting(new Fault.ForcedFailover()).endsWellUnder(A).violates(RULE, "wanted a forced-failover");
+        wanting(new Fault.ForcedFailover())
+                .endsWellUnder(A)
+                .violates(RULE, "the forced-failover that an operator requested");
         wanting(new Fault.ForcedFailover())
                 .failsOver(A, B, 2, 100)
                 .endsWellUnder(B)
@@ -47,7 +49,9 @@ class OrdersAreCarriedOutTest {
     @Test
     void noticesAPauseWithoutEnd() {
         var story = wanting(new Fault.Pause());
-        story.persists(new ClusterPaused(story.now())).endsWellUnder(A).violates(RULE, "wanted a pause");
+        story.persists(new ClusterPaused(story.now()))
+                .endsWellUnder(A)
+                .violates(RULE, "the pause that an operator requested");
         var resumed = wanting(new Fault.Pause());
         resumed.persists(new ClusterPaused(resumed.now()))
                 .persists(new ClusterResumed(resumed.now()))
@@ -57,7 +61,9 @@ class OrdersAreCarriedOutTest {
 
     @Test
     void noticesAServerThatIsNotRestarted() {
-        wanting(new Fault.Restart(Target.STANDBY)).endsWellUnder(A).violates(RULE, "wanted a restart");
+        wanting(new Fault.Restart(Target.STANDBY))
+                .endsWellUnder(A)
+                .violates(RULE, "the restart that an operator requested");
         var story = wanting(new Fault.Restart(Target.STANDBY));
         story.persists(new InstanceTaskCompleted(story.operation(), B, story.now()))
                 .endsWellUnder(A)
@@ -68,7 +74,7 @@ class OrdersAreCarriedOutTest {
     void noticesARestartThatIsSaidToBeDoneTooEarly() {
         var early = restartingA();
         early.persists(new InstanceTaskCompleted(early.operation(), A, early.now()))
-                .violates(RULE, "pg-test-1 counts as restarted, and does not accept writes yet");
+                .violates(RULE, "the restart of pg-test-1 is recorded as completed, but it does not accept writes yet");
         var done = restartingA().becomesWritable(A, 1, 1, 0);
         done.persists(new InstanceTaskCompleted(done.operation(), A, done.now()))
                 .keeps(RULE);
@@ -80,7 +86,7 @@ class OrdersAreCarriedOutTest {
         var reinit = story.operation();
         story.hearsOutcome(B, new AgentReport.Outcome(reinit, Optional.of("no room for a copy")))
                 .persists(new InstanceTaskCompleted(reinit, B, story.now()))
-                .violates(RULE, "its agent has said that it failed: no room for a copy");
+                .violates(RULE, "its agent reported a failure: no room for a copy");
         var done = wanting(new Fault.Reinit(Target.STANDBY));
         done.hearsOutcome(B, new AgentReport.Outcome(reinit, Optional.empty()))
                 .persists(new InstanceTaskCompleted(reinit, B, done.now()))
@@ -89,7 +95,7 @@ class OrdersAreCarriedOutTest {
 
     @Test
     void noticesTheLastStandbyTakenAwayForParameters() {
-        restartsB(withoutC().at(20)).violates(RULE, "pg-test-2 is restarted for other parameters");
+        restartsB(withoutC().at(20)).violates(RULE, "pg-test-2 is restarted for a parameter change");
         restartsB(withoutC().at(20).streams(C, A)).keeps(RULE);
         restartsB(withoutC()).keeps(RULE);
     }
@@ -98,7 +104,7 @@ class OrdersAreCarriedOutTest {
     void noticesParametersThatCountAsEverywhereThoughARestartHasFailed() {
         var story = withoutB();
         story.persists(new RolloutCompleted(story.operation(), List.of(B), story.now()))
-                .violates(RULE, "pg-test-2 could not be restarted for them");
+                .violates(RULE, "the restart of pg-test-2 failed");
         var next = withoutB();
         next.persists(new RolloutAbandoned(next.operation(), "pg-test-2 was not restarted", next.now()))
                 .persists(new RolloutStarted(next.operation(), List.of("shared_buffers"), next.now()))
@@ -113,7 +119,7 @@ class OrdersAreCarriedOutTest {
         var waiting = server.with(new ParameterReport(Optional.empty(), pending, List.of(), new TreeMap<>()));
         var early = wanting(new Fault.ParametersChanged()).hears(B, 1, waiting).at(25);
         early.persists(new RolloutCompleted(early.operation(), List.of(B), early.now()))
-                .violates(RULE, "pg-test-2 waits for a restart");
+                .violates(RULE, "pg-test-2 has a pending restart");
         var done = wanting(new Fault.ParametersChanged()).hears(B, 1, waiting).at(25);
         done.hears(B, 1, server)
                 .persists(new RolloutCompleted(done.operation(), List.of(B), done.now()))
@@ -122,7 +128,7 @@ class OrdersAreCarriedOutTest {
 
     @Test
     void noticesParametersThatNotAllHaveReadYet() {
-        everywhereWhen(Optional.empty()).violates(RULE, "pg-test-2 has not read them");
+        everywhereWhen(Optional.empty()).violates(RULE, "pg-test-2 has not reloaded the parameters");
         everywhereWhen(Optional.of(Story.ofAWholeCluster().state().settingsOf(B).parameterMark()))
                 .keeps(RULE);
     }

@@ -52,14 +52,14 @@ class OutageWithinRtoTest {
     /** Within {@code pg_rto}, and yet something is wrong. */
     @Test
     void noticesAnOutageThatIsLongForItsFault() {
-        failingOver(26).endsWellUnder(B).violates(RULE, "16500 ms", "such a fault alone costs at most 13000 ms");
+        failingOver(26).endsWellUnder(B).violates(RULE, "16500 ms", "the limit for this fault alone is 13000 ms");
         Story.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.AgentKilled(Target.LEADER), A)
                 .at(12)
                 .acknowledges(A, 1, 200)
                 .endsWellUnder(A)
-                .violates(RULE, "2000 ms after agent-killed", "at most 700 ms");
+                .violates(RULE, "2000 ms after agent-killed", "this fault alone is 700 ms");
     }
 
     /** Changing what is promised disturbs nobody, whatever harmless goes on besides. */
@@ -72,7 +72,7 @@ class OutageWithinRtoTest {
                 .at(12)
                 .acknowledges(A, 1, 200)
                 .endsWellUnder(A)
-                .violates(RULE, "at most 700 ms");
+                .violates(RULE, "this fault alone is 700 ms");
     }
 
     @Test

@@ -21,17 +21,17 @@ class PledgeBeforeAnswerTest {
 
     @Test
     void noticesAPledgeThatIsToldBeforeItIsOnDisk() {
-        Story.inQuorumMode().hearsPledge(B, 2).violates(RULE, "reports to have pledged epoch 2");
+        Story.inQuorumMode().hearsPledge(B, 2).violates(RULE, "reports that it detached for epoch 2");
     }
 
     @Test
     void noticesAReportThatRunsAheadOfTheDisk() {
-        Story.ofAWholeCluster().hearsPrimary(A, 2, 100).violates(RULE, "reports to have accepted epoch 2");
+        Story.ofAWholeCluster().hearsPrimary(A, 2, 100).violates(RULE, "reports that it accepted epoch 2");
     }
 
     @Test
     void noticesAKeyThatRunsAheadOfTheDisk() {
-        Story.ofAWholeCluster().losesKey(A).takesKey(B, 2).violates(RULE, "takes the leader key for epoch 2");
+        Story.ofAWholeCluster().losesKey(A).takesKey(B, 2).violates(RULE, "acquires the leader key for epoch 2");
     }
 
     @Test
@@ -39,7 +39,7 @@ class PledgeBeforeAnswerTest {
         var done = new AgentReport.Outcome(new OperationId("restart"), Optional.empty());
         var failed = new AgentReport.Outcome(new OperationId("reinit"), Optional.of("the disk is full"));
         Story.ofAWholeCluster().hearsOutcome(B, failed).keeps(RULE);
-        Story.ofAWholeCluster().hearsOutcome(B, done).violates(RULE, "restart is done");
+        Story.ofAWholeCluster().hearsOutcome(B, done).violates(RULE, "reports restart as finished");
         Story.ofAWholeCluster()
                 .happens(new Happening.PledgeSaved(
                         B, new Pledge(new Epoch(1), Optional.empty(), Optional.empty(), List.of(done))))
@@ -52,7 +52,7 @@ class PledgeBeforeAnswerTest {
         var binds = Duration.ofSeconds(12);
         var appeal = new Appeal(A, new Epoch(1), 7, 0, Duration.ofSeconds(8), binds, false);
         var promises = new Happening.AppealTold(B, appeal);
-        Story.ofAWholeCluster().happens(promises).violates(RULE, "promises pg-test-1 to take no leader key");
+        Story.ofAWholeCluster().happens(promises).violates(RULE, "acknowledges the failsafe request of pg-test-1");
         Story.ofAWholeCluster()
                 .happens(new Happening.PledgeSaved(
                         B, new Pledge(new Epoch(1), Optional.empty(), Optional.empty(), List.of(), Optional.of(binds))))

@@ -13,8 +13,8 @@ class PledgedTakeNothingTest {
     @Test
     void noticesAStandbyThatComesBackUnderAnEpochBelowItsPledge() {
         pledged().streams(B, A, "pg-test-2@2").keeps(RULE);
-        pledged().streams(B, A, "pg-test-2@1").violates(RULE, "has told that it pledged epoch 2");
-        pledged().streams(B, A, "pg-test-2").violates(RULE, "has told that it pledged epoch 2");
+        pledged().streams(B, A, "pg-test-2@1").violates(RULE, "after reporting that it detached for epoch 2");
+        pledged().streams(B, A, "pg-test-2").violates(RULE, "after reporting that it detached for epoch 2");
     }
 
     @Test
@@ -23,7 +23,7 @@ class PledgedTakeNothingTest {
                 .streams(B, A, "pg-test-2@1")
                 .pledges(B, 2)
                 .hearsPledge(B, 2)
-                .violates(RULE, "has pledged epoch 2, and streams as pg-test-2@1");
+                .violates(RULE, "has detached for epoch 2, but streams as pg-test-2@1");
     }
 
     @Test
@@ -33,7 +33,7 @@ class PledgedTakeNothingTest {
                 .pledges(B, 2)
                 .has(B, 101)
                 .hearsPledge(B, 2)
-                .violates(RULE, "and has more");
+                .violates(RULE, "but now has WAL up to");
     }
 
     private static Story pledged() {

@@ -38,14 +38,14 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesAnOrderToLeadThatWasNotDecided() {
-        Story.ofAWholeCluster().tells(B, lead(2, Optional.empty())).violates(RULE, "to lead in epoch 2");
+        Story.ofAWholeCluster().tells(B, lead(2, Optional.empty())).violates(RULE, "to be leader in epoch 2");
     }
 
     @Test
     void noticesAPledgeThatIsAskedForWithoutARevocation() {
         var detach = new ToAgent.Assign(new Assignment.Detach(new Epoch(2)));
         var story = Story.ofAWholeCluster();
-        story.tells(B, detach).violates(RULE, "to pledge epoch 2");
+        story.tells(B, detach).violates(RULE, "to detach for epoch 2");
 
         var revoked = Story.ofAWholeCluster().suspects(A);
         revoked.persists(new RevocationStarted(
@@ -89,7 +89,7 @@ class ReplayIsLiveStateTest {
         var operation = story.operation();
         story.persists(new SwitchoverStarted(operation, new Epoch(2), A, B, List.of(), story.now()))
                 .tells(B, lead(2, Optional.of(new Lsn(100))))
-                .violates(RULE, "to lead in epoch 2");
+                .violates(RULE, "to be leader in epoch 2");
     }
 
     @Test
@@ -184,6 +184,6 @@ class ReplayIsLiveStateTest {
                 .tells(B, new ToAgent.Consider(appeal.withdraw()))
                 .keeps(RULE)
                 .tells(A, new ToAgent.Confirm(appeal, List.of(B, C)))
-                .violates(RULE, "that pg-test-1 shall go on without etcd");
+                .violates(RULE, "that pg-test-1 may continue without etcd");
     }
 }

@@ -22,7 +22,7 @@ class RestartsAreAffirmedTest {
 
     @Test
     void noticesAStartThatEtcdHasNotHeardOf() {
-        crashed().works(A, 1, START).violates(RULE, "has not said in etcd");
+        crashed().works(A, 1, START).violates(RULE, "without first recording that in etcd");
     }
 
     @Test

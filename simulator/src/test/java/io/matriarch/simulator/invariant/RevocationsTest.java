@@ -36,12 +36,12 @@ class RevocationsTest {
                 .happens(ended(B))
                 .happens(ended(C))
                 .takesKey(B, 2)
-                .violates(RULE, "while pg-test-1 led", "of which 1 are taken away");
+                .violates(RULE, "while pg-test-1 was primary", "of which only 1 are detached");
     }
 
     @Test
     void noticesAStandbyThatPledgedAndStillStreams() {
-        pledgedAndStreaming("pg-test-3@1").violates(RULE, "of which 1 are taken away");
+        pledgedAndStreaming("pg-test-3@1").violates(RULE, "of which only 1 are detached");
     }
 
     @Test
@@ -76,7 +76,7 @@ class RevocationsTest {
                 .happens(ended(B))
                 .happens(ended(C))
                 .takesKey(B, 2)
-                .violates(RULE, "while pg-test-1 led");
+                .violates(RULE, "while pg-test-1 was primary");
     }
 
     /** The record is that of the leader before it, and nobody can be taken away from this one. */
@@ -90,7 +90,7 @@ class RevocationsTest {
                 .happens(ended(B))
                 .happens(ended(C))
                 .takesKey(B, 3)
-                .violates(RULE, "it counts no acknowledgements");
+                .violates(RULE, "it has no synchronous standbys");
     }
 
     private static Story counting(StandbyRecord record) {

@@ -23,13 +23,16 @@ class RoomIsSoughtTest {
         littleRoomAt(COOLED_DOWN, A)
                 .at(COOLED_DOWN + 20)
                 .ends()
-                .violates(Invariant.NO_OPERATION_STUCK, "pg-test-1 leads on although hardly any room is left");
+                .violates(Invariant.NO_OPERATION_STUCK, "pg-test-1 remains primary although its disk is almost full");
     }
 
     @Test
     void oneThatHasNotLedForLongLeadsOn() {
         littleRoomAt(100, A).at(200).ends().keeps(Invariant.NO_OPERATION_STUCK);
-        littleRoomAt(100, A).at(101).switchesOver(2, A, B).violates(Invariant.NO_FLAPPING, "has led for 100 s only");
+        littleRoomAt(100, A)
+                .at(101)
+                .switchesOver(2, A, B)
+                .violates(Invariant.NO_FLAPPING, "after only 100 s as primary");
     }
 
     @Test
@@ -37,6 +40,6 @@ class RoomIsSoughtTest {
         littleRoomAt(COOLED_DOWN, A, B)
                 .at(COOLED_DOWN + 11)
                 .switchesOver(2, A, B)
-                .violates(Invariant.THE_BEST_IS_PROMOTED, "to pg-test-2, which has none either");
+                .violates(Invariant.THE_BEST_IS_PROMOTED, "to pg-test-2, which is also low on disk space");
     }
 }

@@ -33,14 +33,14 @@ class ShortBreaksAreNoLossTest {
 
     @Test
     void noticesAStandbyThatIsLostAtOnce() {
-        loses(streaming().at(30.5)).violates(RULE, "pg-test-2 is called lost, and had streamed");
+        loses(streaming().at(30.5)).violates(RULE, "pg-test-2 is recorded as unavailable although it was streaming");
     }
 
     @Test
     void noticesWhenWritesShallWaitForNobodyAnyMore() {
         var story = streaming().at(33);
         story.persists(new StandbySetChosen(new Epoch(1), StandbySet.NONE, "nobody streams", story.now()))
-                .violates(Invariant.LOSS_WITHIN_RPO, "wait for nobody any more");
+                .violates(Invariant.LOSS_WITHIN_RPO, "an empty synchronous standby set");
     }
 
     @Test
@@ -87,7 +87,7 @@ class ShortBreaksAreNoLossTest {
     void noticesAStandbyThatHadNoTimeToComeToANewLeader() {
         var story = Story.ofAWholeCluster().at(30).failsOver(A, B, 2, 100).at(30.5);
         story.persists(new InstanceLost(C, "PostgreSQL runs and does not stream from the leader", story.now()))
-                .violates(RULE, "pg-test-3 is called lost, and pg-test-2 has only just come to lead");
+                .violates(RULE, "pg-test-3 is recorded as unavailable although pg-test-2 has only just become leader");
     }
 
     @Test
@@ -99,12 +99,12 @@ class ShortBreaksAreNoLossTest {
                 .hearsStreaming(B, 100, Duration.ofMillis(100))
                 .at(30.5);
         story.persists(new StandbySetChosen(new Epoch(1), StandbySet.of(List.of(C)), "one is gone", story.now()))
-                .violates(RULE, "pg-test-2 is counted no more, and had streamed");
+                .violates(RULE, "pg-test-2 is removed from the synchronous standby set although it was streaming");
     }
 
     @Test
     void noticesAStandbyThatJoinsByItsOwnWord() {
-        joins(C).violates(RULE, "pg-test-3 has joined, and pg-test-1 has never said that it streams");
+        joins(C).violates(RULE, "pg-test-3 is recorded as joined, but pg-test-1 never reported it as streaming");
         joins(B).keeps(RULE);
     }
 

@@ -18,7 +18,7 @@ class SilenceIsNoticedTest {
 
     @Test
     void noticesALeaderThatNobodyMisses() {
-        silent().at(50).hearsStandby(B, 100).violates(RULE, "nothing has been heard of pg-test-1 for 25 s");
+        silent().at(50).hearsStandby(B, 100).violates(RULE, "pg-test-1 has not reported for 25 s");
     }
 
     @Test
@@ -37,7 +37,9 @@ class SilenceIsNoticedTest {
     @Test
     void noticesASuspicionAfterOneHeartbeatThatDidNotCome() {
         suspectedAfter(Duration.ofMillis(600))
-                .violates(Invariant.NO_FAILOVER_WITHOUT_A_FAULT, "pg-test-1 is suspected after a silence of 600 ms");
+                .violates(
+                        Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
+                        "pg-test-1 is suspected after only 600 ms without a report");
         suspectedAfter(Duration.ofSeconds(2)).keeps(Invariant.NO_FAILOVER_WITHOUT_A_FAULT);
     }
 

@@ -97,12 +97,12 @@ class StandbyClustersFollowTest {
 
     @Test
     void noticesAPromotionThatNobodyWants() {
-        promoted(aStandbyCluster()).violates(Invariant.WRITABLE_ONLY_UNDER_AUTHORITY, "declared to be a standby");
+        promoted(aStandbyCluster()).violates(Invariant.WRITABLE_ONLY_UNDER_AUTHORITY, "declared as a standby cluster");
     }
 
     @Test
     void noticesALeaderThatFollowsNobodyForLong() {
-        lostItsUpstream().at(42).happens(new Built()).violates(Invariant.NO_OPERATION_STUCK, "pg-test-2 could");
+        lostItsUpstream().at(42).happens(new Built()).violates(Invariant.NO_OPERATION_STUCK, "pg-test-2 is eligible");
         lostItsUpstream().at(20).streams(A, OUTSIDE).at(42).happens(new Built()).keeps(Invariant.NO_OPERATION_STUCK);
     }
 
@@ -117,11 +117,12 @@ class StandbyClustersFollowTest {
         var story = aStandbyCluster().at(60).heals().at(119);
         var truth = truth(story);
         truth.upstreams.put(A, B);
-        story.end(truth).violates(Invariant.CONVERGES_AFTER_HEALING, "pg-test-1 leads a standby cluster", "pg-test-2");
+        story.end(truth)
+                .violates(Invariant.CONVERGES_AFTER_HEALING, "standby leader pg-test-1 streams from", "pg-test-2");
 
         var other = aStandbyCluster().at(60).heals().at(119);
         var writing = truth(other);
         writing.writable.add(B);
-        other.end(writing).violates(Invariant.CONVERGES_AFTER_HEALING, "writable are [pg-test-2]");
+        other.end(writing).violates(Invariant.CONVERGES_AFTER_HEALING, "the writable instances are [pg-test-2]");
     }
 }

@@ -21,7 +21,7 @@ class StandbySetsAreLeftBehindTest {
 
     @Test
     void noticesAFormerSetThatStaysOnRecordThoughTheNextIsThere() {
-        onTheWayToB().streams(B, A, "pg-test-2@1").at(32).pledges(C, 1).violates(RULE, "still has to ask", "pg-test-3");
+        onTheWayToB().streams(B, A, "pg-test-2@1").at(32).pledges(C, 1).violates(RULE, "still depends on", "pg-test-3");
     }
 
     @Test
@@ -63,7 +63,7 @@ class StandbySetsAreLeftBehindTest {
 
     @Test
     void noticesAStandbyThatIsGoneAndStaysInTheSet() {
-        withoutC().at(32).pledges(B, 1).violates(RULE, "pg-test-3 has not streamed", "still has to ask it");
+        withoutC().at(32).pledges(B, 1).violates(RULE, "pg-test-3 has not streamed", "still depends on it");
     }
 
     @Test

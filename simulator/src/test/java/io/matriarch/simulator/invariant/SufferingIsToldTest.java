@@ -22,13 +22,16 @@ class SufferingIsToldTest {
         aStandbyWithoutConnections()
                 .at(20)
                 .ends()
-                .violates(RULE, "pg-test-2 is not said to suffer, and no connection is left for clients");
+                .violates(
+                        RULE,
+                        "pg-test-2 is not recorded as unhealthy, although its agent reports: no connection slots are left for clients");
     }
 
     @Test
     void isContentWhenTheJournalSaysIt() {
         var story = aStandbyWithoutConnections();
-        story.persists(new InstanceHealthChanged(B, Optional.of("no connection is left for clients"), story.now()))
+        story.persists(new InstanceHealthChanged(
+                        B, Optional.of("no connection slots are left for clients (max_connections)"), story.now()))
                 .at(20)
                 .ends()
                 .keeps(RULE);
@@ -48,7 +51,9 @@ class SufferingIsToldTest {
     @Test
     void noticesAStandbyWhoseHostIsGoneAndThatIsThoughtToBeThere() {
         var story = Story.ofAWholeCluster().begins(new Fault.HostCrashed(Target.STANDBY), B);
-        story.at(30).ends().violates(RULE, "the host of pg-test-2 is gone, and it is not said to be lost");
+        story.at(30)
+                .ends()
+                .violates(RULE, "the host of pg-test-2 is down, but the instance is not recorded as unavailable");
     }
 
     @Test

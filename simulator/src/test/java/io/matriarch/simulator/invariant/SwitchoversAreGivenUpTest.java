@@ -32,33 +32,37 @@ class SwitchoversAreGivenUpTest {
 
     @Test
     void noticesACheckpointThatIsAwaitedOfADeadLeader() {
-        ordered().ceases(A).at(30).pledges(B, 1).violates(RULE, "pg-test-1 has not handed over to pg-test-2");
+        ordered()
+                .ceases(A)
+                .at(30)
+                .pledges(B, 1)
+                .violates(RULE, "pg-test-1 can no longer complete the switchover to pg-test-2");
         ordered().at(30).pledges(B, 1).keeps(RULE);
     }
 
     @Test
     void noticesALeaderThatStopsForOneWhoIsGone() {
         var gone = ordered().happens(new Happening.StreamingEnded(B, "the host crashed"));
-        prepared(gone.at(20)).violates(RULE, "is to stop for pg-test-2, which does not stream");
+        prepared(gone.at(20)).violates(RULE, "is demoted for a switchover to pg-test-2, which is not streaming");
         prepared(ordered().at(20)).keeps(RULE);
     }
 
     @Test
     void noticesALeaderThatIsWaitedForThoughItsLeaseIsOver() {
-        prepared(ordered().at(13)).losesKey(A).at(19).pledges(B, 1).violates(RULE, "still waited for");
+        prepared(ordered().at(13)).losesKey(A).at(19).pledges(B, 1).violates(RULE, "but it was not aborted");
         prepared(ordered().at(13)).at(19).pledges(B, 1).keeps(RULE);
     }
 
     @Test
     void noticesALeaderThatDoesNotStopAndIsWaitedFor() {
-        prepared(ordered().at(13)).at(40).pledges(B, 1).violates(RULE, "still waited for");
+        prepared(ordered().at(13)).at(40).pledges(B, 1).violates(RULE, "but it was not aborted");
     }
 
     @Test
     void noticesALeaderThatHasStoppedAndIsNotBelieved() {
         var stopped = Story.server(ServerState.STOPPED, Optional.empty(), 100);
         var waits = prepared(ordered().at(13)).hears(A, 2, stopped);
-        waits.at(16).pledges(B, 1).violates(RULE, "has stopped for pg-test-2 and has said so");
+        waits.at(16).pledges(B, 1).violates(RULE, "has reported that it stopped for pg-test-2");
         var believed = prepared(ordered().at(13)).hears(A, 2, stopped);
         believed.persists(new SwitchoverLeaderStopped(SWITCHOVER, A, new Lsn(100), believed.now()))
                 .at(16)
@@ -84,6 +88,6 @@ class SwitchoversAreGivenUpTest {
         prepared(ordered().begins(new Fault.HostCrashed(Target.STANDBY), B).at(13))
                 .at(40)
                 .pledges(B, 1)
-                .violates(RULE, "still waited for");
+                .violates(RULE, "but it was not aborted");
     }
 }

@@ -71,7 +71,7 @@ class TheBestIsPromotedTest {
                 .tags(B, true, false, 1)
                 .losesKey(A)
                 .takesKey(B, 2)
-                .violates(RULE, "pg-test-2 leads, and is not declared to");
+                .violates(RULE, "pg-test-2 is the leader although its declaration excludes promotion");
     }
 
     @Test
@@ -93,12 +93,12 @@ class TheBestIsPromotedTest {
                 .at(30)
                 .suspects(A)
                 .decides(2, A, B)
-                .violates(RULE, "pg-test-2 was chosen, and has been out of reach for long");
+                .violates(RULE, "pg-test-2 was chosen although it has long been unreachable");
     }
 
     @Test
     void noticesAChoiceThatLacksTooMuch() {
-        withStandbysAt(2_000_000, 100).decides(2, A, C).violates(RULE, "lack 1999900 bytes");
+        withStandbysAt(2_000_000, 100).decides(2, A, C).violates(RULE, "lag of 1999900 bytes");
     }
 
     @Test
@@ -118,7 +118,7 @@ class TheBestIsPromotedTest {
                 .hearsStandby(C, 200)
                 .at(20)
                 .switchesOver(2, A, B)
-                .violates(RULE, "etcd does not hear it");
+                .violates(RULE, "it cannot reach etcd");
     }
 
     private static CandidateVerdict lacking(long bytes, InstanceId id, Verdict verdict) {
@@ -129,7 +129,7 @@ class TheBestIsPromotedTest {
     void noticesThatSomebodyIsSaidToLackLessThanWasKnown() {
         withStandbysAt(200, 100)
                 .decides(2, A, lacking(0, B, Verdict.CHOSEN), lacking(99, C, Verdict.ELIGIBLE))
-                .violates(RULE, "pg-test-3 is said to lack 99 bytes, and it was known to lack 100");
+                .violates(RULE, "pg-test-3 is recorded as lagging by 99 bytes, but was known to lag by 100");
         withStandbysAt(200, 100)
                 .decides(2, A, lacking(0, B, Verdict.CHOSEN), lacking(100, C, Verdict.ELIGIBLE))
                 .keeps(RULE);
@@ -143,7 +143,7 @@ class TheBestIsPromotedTest {
                 .hearsStarting(A)
                 .at(20.2)
                 .decides(2, A, lacking(0, B, Verdict.CHOSEN))
-                .violates(RULE, "pg-test-2 is said to lack 0 bytes, and it was known to lack 100");
+                .violates(RULE, "pg-test-2 is recorded as lagging by 0 bytes, but was known to lag by 100");
     }
 
     @Test
@@ -157,7 +157,7 @@ class TheBestIsPromotedTest {
                 .suspects(B)
                 .at(22)
                 .decides(3, B, lacking(0, A, Verdict.CHOSEN), lacking(100, C, Verdict.ELIGIBLE))
-                .violates(RULE, "pg-test-3 is said to lack 100 bytes, and it was known to lack 300");
+                .violates(RULE, "pg-test-3 is recorded as lagging by 100 bytes, but was known to lag by 300");
         Story.ofAWholeCluster()
                 .failsOver(A, B, 2, 100)
                 .failsOver(B, A, 3, 200)
@@ -168,7 +168,8 @@ class TheBestIsPromotedTest {
                 .suspects(A)
                 .at(22)
                 .decides(4, A, lacking(0, B, Verdict.CHOSEN), lacking(200, C, Verdict.ELIGIBLE))
-                .violates(RULE, "pg-test-3 is said to lack 200 bytes, and it was on a timeline long before 3");
+                .violates(
+                        RULE, "pg-test-3 is recorded as lagging by 200 bytes, but it was on a timeline long before 3");
     }
 
     private static Story restartsWhereItIs(Story story, long endOfWal) {
@@ -180,7 +181,7 @@ class TheBestIsPromotedTest {
     @Test
     void noticesARestartWhereAnotherHadAll() {
         restartsWhereItIs(withStandbysAt(200, 100).hearsCrashed(A, 200), 200)
-                .violates(RULE, "another had all of its WAL");
+                .violates(RULE, "a standby had all of its WAL");
     }
 
     @Test
@@ -205,7 +206,7 @@ class TheBestIsPromotedTest {
     @Test
     void letsAnOperatorForceOneThatWasLeftBehindForLong() {
         leftBehindIsChosen(true).keeps(RULE);
-        leftBehindIsChosen(false).violates(RULE, "it was on timeline 1 and the leader on 3");
+        leftBehindIsChosen(false).violates(RULE, "it was on timeline 1 and the primary on 3");
     }
 
     private static Story leftBehindIsChosen(boolean forced) {
@@ -229,7 +230,7 @@ class TheBestIsPromotedTest {
                         A,
                         B,
                         new Evidence.OrderedByOperator(true, Story.begin().now()))
-                .violates(RULE, "the operator wanted pg-test-3");
+                .violates(RULE, "the operator requested pg-test-3");
     }
 
     @Test
@@ -243,7 +244,7 @@ class TheBestIsPromotedTest {
                         B,
                         new Evidence.PostgresStopped(
                                 A, Optional.of(new Lsn(150)), Story.begin().now()))
-                .violates(RULE, "its own ends at 0/96");
+                .violates(RULE, "the primary had reported WAL up to 0/96");
     }
 
     @Test
@@ -260,7 +261,7 @@ class TheBestIsPromotedTest {
                 .hearsStandby(C, 100)
                 .at(30)
                 .decides(3, A, B)
-                .violates(RULE, "tried in vain");
+                .violates(RULE, "its promotion had already failed");
     }
 
     @Test
@@ -273,7 +274,7 @@ class TheBestIsPromotedTest {
                         B,
                         new Evidence.AgentUnreachable(A, Duration.ofSeconds(3), story.now()),
                         new Evidence.LeaderKeyAbsent(11, story.now()))
-                .violates(RULE, "before the old leader could write no more");
+                .violates(RULE, "before the old primary stopped accepting writes");
     }
 
     @Test
@@ -291,7 +292,7 @@ class TheBestIsPromotedTest {
                         new Evidence.AgentUnreachable(A, Duration.ofSeconds(3), story.now()),
                         new Evidence.LeaderKeyAbsent(11, story.now()),
                         new Evidence.FencedOverSsh(A, story.now()))
-                .violates(RULE, "before the old leader could write no more");
+                .violates(RULE, "before the old primary stopped accepting writes");
     }
 
     @Test

@@ -43,7 +43,7 @@ class TheMostAdvancedOfThePledgedLeadsTest {
         chosen(withAsMuch(revoked(BOTH)), B, pledged(B, 2, 100), pledged(C, 2, 100))
                 .keeps(RULE);
         chosen(withAsMuch(revoked(BOTH).tags(C, false, false, 2)), B, pledged(B, 2, 100), pledged(C, 2, 100))
-                .violates(RULE, "pg-test-3 has as much, and is to be preferred");
+                .violates(RULE, "pg-test-3 has as much WAL and ranks higher");
         var onlyB = StandbySet.of(List.of(B));
         chosen(withAsMuch(revoked(onlyB).tags(C, false, false, 2)), B, pledged(B, 2, 100), pledged(C, 2, 100))
                 .keeps(RULE);
@@ -54,7 +54,7 @@ class TheMostAdvancedOfThePledgedLeadsTest {
         chosen(withoutRoom(revoked(BOTH)), C, pledged(B, 2, 100), pledged(C, 2, 100))
                 .keeps(RULE);
         chosen(withoutRoom(revoked(BOTH)), B, pledged(B, 2, 100), pledged(C, 2, 100))
-                .violates(RULE, "pg-test-3 has as much, and is to be preferred");
+                .violates(RULE, "pg-test-3 has as much WAL and ranks higher");
         chosen(withoutRoom(revoked(BOTH).tags(B, false, false, 2)), C, pledged(B, 2, 100), pledged(C, 2, 100))
                 .keeps(RULE);
     }
@@ -92,13 +92,13 @@ class TheMostAdvancedOfThePledgedLeadsTest {
     @Test
     void noticesAPledgeThatIsNotOnDisk() {
         decides(revoked(BOTH).pledges(B, 2), B, pledged(B, 2, 100), pledged(C, 2, 100))
-                .violates(RULE, "pg-test-3 has not pledged epoch 2");
+                .violates(RULE, "pg-test-3 has not detached for epoch 2");
     }
 
     @Test
     void noticesAPledgeOfAnEarlierEpoch() {
         decides(revoked(BOTH).pledges(B, 2).pledges(C, 2), B, pledged(B, 2, 100), pledged(C, 1, 100))
-                .violates(RULE, "pg-test-3 has not pledged epoch 2");
+                .violates(RULE, "pg-test-3 has not detached for epoch 2");
     }
 
     @Test
@@ -109,11 +109,12 @@ class TheMostAdvancedOfThePledgedLeadsTest {
                         pledged(B, 2, 200),
                         pledged(C, 2, 100))
                 .violates(
-                        RULE, "pg-test-3 counts as one that has pledged epoch 2 with WAL to 0/64, and has not said so");
+                        RULE,
+                        "pg-test-3 is recorded as detached for epoch 2 with WAL up to 0/64, which it never reported");
         chosen(revoked(BOTH).pledges(B, 2).hearsPledge(B, 2, 200), B, pledged(B, 2, 300))
                 .violates(
                         RULE,
-                        "pg-test-2 counts as one that has pledged epoch 2 with WAL to 0/12C, and has not said so");
+                        "pg-test-2 is recorded as detached for epoch 2 with WAL up to 0/12C, which it never reported");
     }
 
     @Test
@@ -128,19 +129,19 @@ class TheMostAdvancedOfThePledgedLeadsTest {
     @Test
     void noticesALeaderThatHasNotPledged() {
         decides(revoked(BOTH).pledges(B, 2).pledges(C, 2), B, pledged(C, 2, 100))
-                .violates(RULE, "pg-test-2 was chosen, and has not pledged");
+                .violates(RULE, "pg-test-2 was chosen although it has not detached");
     }
 
     @Test
     void noticesPledgesThatNobodyWasAskedFor() {
         decides(Story.ofAWholeCluster().suspects(A).pledges(B, 2).pledges(C, 2), B, pledged(B, 2, 100))
-                .violates(RULE, "nobody was asked for");
+                .violates(RULE, "no standby was asked to detach");
     }
 
     @Test
     void noticesThatSomebodyIsSaidToLackLessThanItDoes() {
         toldOfB(Optional.of(100L)).keeps(RULE);
-        toldOfB(Optional.of(0L)).violates(RULE, "pg-test-2 lacks Optional[100] bytes of what others have");
+        toldOfB(Optional.of(0L)).violates(RULE, "pg-test-2 lags the other standbys by Optional[100] bytes");
     }
 
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // as verdicts have it

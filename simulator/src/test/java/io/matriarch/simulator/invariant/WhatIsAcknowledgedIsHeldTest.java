@@ -38,7 +38,7 @@ class WhatIsAcknowledgedIsHeldTest {
                 .has(B, 400)
                 .has(C, 400)
                 .acknowledges(A, 1, 500)
-                .violates(RULE, "is acknowledged by pg-test-1, and enough standbys to take over lack it");
+                .violates(RULE, "is acknowledged by pg-test-1, but is missing on enough standbys");
     }
 
     @Test
@@ -55,7 +55,7 @@ class WhatIsAcknowledgedIsHeldTest {
                 .happens(recorded(StandbyRecord.settled(new Epoch(1), BOTH).towards(ONLY_B, A)))
                 .keeps(RULE)
                 .happens(recorded(StandbyRecord.settled(new Epoch(1), ONLY_B)))
-                .violates(RULE, "was acknowledged by pg-test-1, and enough standbys to take over lack it");
+                .violates(RULE, "was acknowledged by pg-test-1, but is missing on enough standbys");
     }
 
     @Test
@@ -73,7 +73,7 @@ class WhatIsAcknowledgedIsHeldTest {
                 .works(A, 1, new ServerWork.Count(new Epoch(1), BOTH, false))
                 .keeps(RULE)
                 .works(A, 1, new ServerWork.Count(new Epoch(1), ONLY_B, false))
-                .violates(RULE, "which is not on record");
+                .violates(RULE, "a set that etcd does not record");
     }
 
     @Test
@@ -88,7 +88,7 @@ class WhatIsAcknowledgedIsHeldTest {
         var other = counting(all).works(A, 1, new ServerWork.Count(new Epoch(1), all, false));
         other.happens(recorded(new StandbyRecord(new Epoch(1), ONLY_B, List.of(all))))
                 .works(A, 1, new ServerWork.Count(new Epoch(1), ONLY_B, false))
-                .violates(RULE, "any 1 of", "may be enough meanwhile");
+                .violates(RULE, "any 1 of", "may suffice");
     }
 
     @Test
@@ -97,13 +97,13 @@ class WhatIsAcknowledgedIsHeldTest {
                 .works(B, 2, new ServerWork.Count(new Epoch(2), ONLY_B, false))
                 .keeps(RULE)
                 .happens(new Happening.BecameWritable(B, new Timeline(2), new Timeline(1), new Lsn(500)))
-                .violates(RULE, "which is not on record");
+                .violates(RULE, "a set that etcd does not record");
     }
 
     @Test
     void aPromotionByHandIsNoExcuseEvenForTheChosenStandby() {
-        promotedByHand(counting(BOTH).decides(2, A, B)).violates(RULE, "which is not on record");
-        promotedByHand(counting(BOTH)).violates(RULE, "which is not on record");
+        promotedByHand(counting(BOTH).decides(2, A, B)).violates(RULE, "a set that etcd does not record");
+        promotedByHand(counting(BOTH)).violates(RULE, "a set that etcd does not record");
     }
 
     private static Story promotedByHand(Story story) {
@@ -118,7 +118,7 @@ class WhatIsAcknowledgedIsHeldTest {
                 .works(B, 2, new ServerWork.Count(new Epoch(2), ONLY_C, false))
                 .becomesWritable(B, 2, 1, 500)
                 .keeps(RULE);
-        leadsNext().becomesWritable(B, 2, 1, 500).violates(RULE, "has not been told whose acknowledgements count");
+        leadsNext().becomesWritable(B, 2, 1, 500).violates(RULE, "before synchronous_standby_names is set");
     }
 
     @Test
@@ -131,7 +131,7 @@ class WhatIsAcknowledgedIsHeldTest {
         Story.ofAWholeCluster()
                 .happens(recorded(StandbyRecord.settled(new Epoch(1), ONLY_B)))
                 .becomesWritable(A, 1, 1, 500)
-                .violates(RULE, "has not been told whose acknowledgements count");
+                .violates(RULE, "before synchronous_standby_names is set");
     }
 
     @Test

@@ -32,7 +32,11 @@ class WhoCanLeadLeadsTest {
 
     @Test
     void noticesThatNobodyLeadsAlthoughAStandbyCould() {
-        ofTheLeader().hearsStandby(B, 100).at(42).hearsStandby(C, 100).violates(RULE, "pg-test-2 could lead");
+        ofTheLeader()
+                .hearsStandby(B, 100)
+                .at(42)
+                .hearsStandby(C, 100)
+                .violates(RULE, "pg-test-2 is eligible for promotion");
     }
 
     @Test
@@ -92,7 +96,7 @@ class WhoCanLeadLeadsTest {
                 .begins(new Fault.ReplicationBroken(Target.STANDBY), C)
                 .at(42)
                 .hearsStandby(C, 100)
-                .violates(RULE, "pg-test-1 could lead");
+                .violates(RULE, "pg-test-1 is eligible for promotion");
     }
 
     @Test
@@ -101,12 +105,12 @@ class WhoCanLeadLeadsTest {
                 .hearsStandby(B, 100)
                 .at(42)
                 .hearsStandby(C, 100)
-                .violates(RULE, "could lead");
+                .violates(RULE, "is eligible for promotion");
     }
 
     @Test
     void asksNobodyToLeadAfterOneThatMayHaveWaitedForNobody() {
-        afterOneThatWaitedFor(StandbySet.of(List.of(B, C))).violates(RULE, "could lead");
+        afterOneThatWaitedFor(StandbySet.of(List.of(B, C))).violates(RULE, "is eligible for promotion");
         afterOneThatWaitedFor(StandbySet.NONE).keeps(RULE);
     }
 

@@ -17,7 +17,7 @@ class WritableOnlyUnderAuthorityTest {
 
     @Test
     void noticesAServerThatOutlivesItsLease() {
-        Story.ofAWholeCluster().at(20).losesKey(A).violates(RULE, "as the key of pg-test-1 goes");
+        Story.ofAWholeCluster().at(20).losesKey(A).violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -76,19 +76,21 @@ class WritableOnlyUnderAuthorityTest {
                 .begins(new Fault.AgentBroken(Target.STANDBY), B)
                 .at(40)
                 .losesKey(B)
-                .violates(RULE, "as the key of pg-test-2 goes");
+                .violates(RULE, "when the leader key of pg-test-2 disappears");
     }
 
     @Test
     void noticesThatAnAgentGivesItselfMoreThanItWasGiven() {
         Story.ofAWholeCluster()
                 .happens(new Happening.DeadlineUnproven(A, Duration.ofSeconds(2)))
-                .violates(RULE, "for 2000 ms longer than its agent was given");
+                .violates(RULE, "2000 ms later than its agent was granted");
     }
 
     @Test
     void noticesThatOnlyTheAgentWatchesOverWrites() {
-        Story.ofAWholeCluster().happens(new Happening.WritesUnguarded(B)).violates(RULE, "no deadman guards it");
+        Story.ofAWholeCluster()
+                .happens(new Happening.WritesUnguarded(B))
+                .violates(RULE, "without an armed watchdog process");
         Story.ofAWholeCluster()
                 .happens(new Happening.DeadmanKilled(B))
                 .happens(new Happening.WritesUnguarded(B))
@@ -117,7 +119,7 @@ class WritableOnlyUnderAuthorityTest {
                 .begins(new Fault.AgentFrozen(Target.LEADER), A)
                 .at(20)
                 .losesKey(A)
-                .violates(RULE, "as the key of pg-test-1 goes");
+                .violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -126,7 +128,7 @@ class WritableOnlyUnderAuthorityTest {
                 .happens(new Happening.AgentEnded(A, "killed"))
                 .at(20)
                 .losesKey(A)
-                .violates(RULE, "as the key of pg-test-1 goes");
+                .violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -137,7 +139,7 @@ class WritableOnlyUnderAuthorityTest {
                 .losesKey(A)
                 .pledges(B, 2)
                 .takesKey(B, 2)
-                .violates(RULE, "takes the key for epoch 2");
+                .violates(RULE, "acquires the leader key for epoch 2");
     }
 
     @Test
@@ -193,12 +195,12 @@ class WritableOnlyUnderAuthorityTest {
                 .losesKey(A)
                 .at(29.5)
                 .happens(new Happening.AgentStarted(B))
-                .violates(RULE, "nobody vouches for it any more");
+                .violates(RULE, "after its write deadline has passed");
     }
 
     @Test
     void noticesAuthorityThatIsCountedFromTheAnswer() {
-        vouchedFor(9, 19).at(20).losesKey(A).violates(RULE, "as the key of pg-test-1 goes");
+        vouchedFor(9, 19).at(20).losesKey(A).violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -211,7 +213,9 @@ class WritableOnlyUnderAuthorityTest {
                 .takesKey(B, 2)
                 .at(22)
                 .happens(new Happening.CanaryAcknowledged(A, new Epoch(1), 21_000_000_000L))
-                .violates(RULE, "has a canary of epoch 1 acknowledged that was sent after epoch 2 was taken");
+                .violates(
+                        RULE,
+                        "has a heartbeat write of epoch 1 acknowledged that was sent after the leader key of epoch 2 was acquired");
     }
 
     private static Story awakeWithAnotherHolder(Story story) {
@@ -257,7 +261,7 @@ class WritableOnlyUnderAuthorityTest {
                 .happens(new Happening.DeadmanKilled(A))
                 .at(20)
                 .losesKey(A)
-                .violates(RULE, "as the key of pg-test-1 goes");
+                .violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -270,7 +274,7 @@ class WritableOnlyUnderAuthorityTest {
                 .happens(new Happening.AgentEnded(A, "killed"))
                 .at(20)
                 .losesKey(A)
-                .violates(RULE, "as the key of pg-test-1 goes");
+                .violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -281,7 +285,7 @@ class WritableOnlyUnderAuthorityTest {
                 .losesKey(A)
                 .pledges(B, 2)
                 .takesKey(B, 2)
-                .violates(RULE, "takes the key for epoch 2");
+                .violates(RULE, "acquires the leader key for epoch 2");
     }
 
     @Test

@@ -56,8 +56,8 @@ class StoryTest {
                    12.0000   clients         1,204 writes acknowledged by pg-sim-1 within 1.203 s
                    12.0000 ~ clients         the last write before an outage
                    20.0000   clients         2 writes not acknowledged within 6.000 s: nobody answers (2)
-                   21.0000 > journal         17: failover from pg-sim-1 to pg-sim-2 begins, epoch 2: the lease has run out
-                                              known: nothing was heard from the agent of pg-sim-1 for 9000 ms
+                   21.0000 > journal         17: failover from pg-sim-1 to pg-sim-2 started, epoch 2: the lease has run out
+                                              evidence: no report from the agent of pg-sim-1 for 9000 ms
                                               chosen pg-sim-2: has the most WAL (received 0/300, 16 B behind)
                    21.0010   orchestrator-1  tells pg-sim-2 to lead in epoch 2
                    21.0020   pg-sim-2        has pledged itself to epoch 2
