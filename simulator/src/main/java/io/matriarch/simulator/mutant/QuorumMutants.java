@@ -105,7 +105,7 @@ final class QuorumMutants {
                 mutant(
                         "barrier-before-the-last-has-heard",
                         "what was acknowledged while a WAL sender still counted by former standbys is not waited for",
-                        aProcessKnowsTooLittle(),
+                        aStaleWalSenderReleasesACommitAndExits(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
                                 "agent.Acknowledgements#arrive", "agent.Acknowledging#heard", 0, HOOKS + "theBarrier")),
@@ -320,6 +320,20 @@ final class QuorumMutants {
                 strike(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
                         .and(16, 16.5, 3, new Fault.WalSenderHung(Target.CANDIDATE))
                         .and(18, 19.2, 10, new Fault.FsyncStalled(Target.CANDIDATE)));
+    }
+
+    /**
+     * The set grows from ANY 1 to ANY 2 while one WAL sender is stopped. Another standby confirms the barrier and stalls, so the next commit
+     * reaches only the third. The stopped sender resumes, releases that commit by ANY 1, and exits because its standby has disconnected: two
+     * standbys now have the barrier, and only one has the commit.
+     */
+    private static Exposure aStaleWalSenderReleasesACommitAndExits() {
+        return new Exposure.OfSize(
+                4,
+                strike(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
+                        .and(16, 16.1, 3.5, new Fault.WalSenderHung(Target.CANDIDATE))
+                        .and(18.5, 19, 10, new Fault.FsyncStalled(Target.CANDIDATE))
+                        .and(19.3, 19.4, 10, new Fault.ReplicationBroken(Target.STANDBY)));
     }
 
     /** One standby has less than the others when it takes over, or follows who does. */
