@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Assignment.Quorum;
@@ -22,6 +23,46 @@ final class Acknowledgements {
 
     private Acknowledgements() {}
 
+    /** @param standbys empty when etcd has no record */
+    static void readFromEtcd(Turn turn, Optional<StoredStandbys> standbys) {
+        turn.acknowledging = turn.acknowledging.recorded(standbys);
+    }
+
+    static void leadershipEnded(Turn turn) {
+        turn.acknowledging = turn.acknowledging.unrecorded();
+    }
+
+    /** {@code synchronous_standby_names} may have any value now. */
+    static void forgetApplied(Turn turn) {
+        turn.acknowledging = turn.acknowledging.unapplied();
+    }
+
+    static void began(Turn turn, ServerWork work) {
+        if (work.leadsElsewhere()) {
+            forgetApplied(turn);
+        }
+    }
+
+    /** Some work writes a configuration without synchronous standbys. */
+    static void done(Turn turn, ServerWork work) {
+        var clears = work instanceof ServerWork.Initialize
+                || work instanceof ServerWork.TakeRestored
+                || (work instanceof ServerWork.StartStandby start
+                        && start.leader().epoch().isEmpty())
+                || (work instanceof ServerWork.Follow follow
+                        && follow.leader().epoch().isEmpty());
+        if (clears) {
+            turn.acknowledging = turn.acknowledging.countsNobody();
+        }
+    }
+
+    /** A change that did not succeed may still have reached some of PostgreSQL's processes. */
+    static void countEnded(Turn turn, ServerWork.Count count, WorkResult.Counted result) {
+        turn.acknowledging = result.outcome() instanceof Outcome.Done
+                ? turn.acknowledging.applied(count.epoch(), count.standbys(), result.barrier())
+                : turn.acknowledging.unapplied();
+    }
+
     /**
      * Whether a server that accepts writes may be started: it counts from the first by what is recorded for its epoch. Also when it shall
      * wait for nobody any more: as long as etcd says that it waits, others rely on that. Before etcd has said anything, as when it leads
@@ -33,7 +74,7 @@ final class Acknowledgements {
             return isTold(turn, stored.get().record());
         }
         if (goal.quorum().isPresent()) {
-            turn.obstacle = Optional.of("etcd does not say whose acknowledgements count in epoch " + goal.epoch());
+            turn.blockedBy("etcd does not say whose acknowledgements count in epoch " + goal.epoch());
             begin(turn, goal, goal.quorum().get().standbys());
             return false;
         }

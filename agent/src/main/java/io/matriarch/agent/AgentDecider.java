@@ -2,7 +2,6 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.FromAgent;
 import java.util.Optional;
 
 /**
@@ -39,7 +38,7 @@ public final class AgentDecider {
         Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
         absorb(turn, input);
         Singing.noteProgress(turn);
-        Resignation.watch(turn);
+        ServerNews.updateDemotionDeadline(turn);
         LeaseKeeping.fence(turn);
         LeaseKeeping.keep(turn);
         RpoGuard.check(turn);
@@ -62,30 +61,24 @@ public final class AgentDecider {
 
     private static void absorb(Turn turn, Input input) {
         switch (input) {
-            case Input.ChannelOpened(var channel) -> {
-                turn.opened(channel);
-                turn.watch.told().ifPresent(report -> turn.send(channel, new FromAgent.Reported(report)));
-            }
-            case Input.ChannelClosed(var channel) -> turn.closed(channel);
+            case Input.ChannelOpened(var channel) -> Orders.opened(turn, channel);
+            case Input.ChannelClosed(var channel) -> Orders.closed(turn, channel);
             case Input.Received(var channel, var message) -> Orders.take(turn, channel, message);
             case Input.PostmasterExited() -> ServerNews.exited(turn);
-            case Input.Observed observed -> ServerNews.observed(turn, observed);
+            case Input.Observed observed -> Reporting.observed(turn, observed);
             case Input.Sung sung -> Singing.sung(turn, sung);
             case Input.Probed probed -> PrimaryProbe.ended(turn, probed);
-            case Input.Ended ended -> ServerNews.ended(turn, ended);
+            case Input.Ended ended -> ServerTasks.ended(turn, ended);
             case Input.Progressed(var id, var progress) -> {
-                if (turn.duty.busy().filter(busy -> busy.id() == id).isPresent()) {
-                    turn.duty = turn.duty.progress(progress);
-                }
+                ServerTasks.progressed(turn, id, progress);
                 Archiving.progressed(turn, id, progress);
             }
             case Input.Answered answered -> LeaseKeeping.answered(turn, answered);
             case Input.Saved saved -> Reporting.saved(turn, saved);
             case Input.DeadlineAcknowledged(var until) -> turn.acknowledged(until);
-            case Input.Surrounded(var troubles) -> turn.troubles = troubles;
-            case Input.Supplied() -> turn.duty = turn.duty.withReconfigure(true);
-            case Input.Heard(var byEtcd) ->
-                turn.watch = turn.watch.heard(byEtcd ? Optional.empty() : Optional.of(turn.now));
+            case Input.Surrounded(var troubles) -> Reporting.sidecarsChecked(turn, troubles);
+            case Input.Supplied() -> ServerTasks.requestReconfigure(turn);
+            case Input.Heard(var byEtcd) -> Reporting.publishEnded(turn, byEtcd);
             case Input.ArchiveSeen(var id, var report) -> Archiving.seen(turn, id, report);
             case Input.BackedUp(var id, var outcome) -> Archiving.ended(turn, id, outcome);
             case Input.Tick() -> {}
@@ -97,7 +90,7 @@ public final class AgentDecider {
         if (!turn.duty.isIdle()) {
             return;
         }
-        turn.obstacle = Optional.empty();
+        turn.clearObstacle();
         switch (turn.server.presence()) {
             case UNSEEN -> {
                 turn.serve(new ServerWork.Adopt());
@@ -115,12 +108,7 @@ public final class AgentDecider {
             HandsOff.pursue(turn);
             return;
         }
-        if (turn.duty.reconfigure()) {
-            turn.duty = turn.duty.withReconfigure(false);
-            turn.serve(new ServerWork.Reconfigure(turn.settings()));
-            return;
-        }
-        if (Errands.advance(turn)) {
+        if (ServerTasks.reconfigureIfRequested(turn) || Errands.advance(turn)) {
             return;
         }
         if (turn.pledge.assignment().isEmpty()) {

@@ -289,6 +289,14 @@ public record AgentState(
             return busy.isEmpty() && kill.isEmpty();
         }
 
+        boolean isStarting() {
+            return busy.filter(b -> b.work().startsProcess()).isPresent();
+        }
+
+        boolean isStopping() {
+            return isAt(ServerWork.Stop.class) || kill.isPresent();
+        }
+
         boolean isAt(Class<? extends ServerWork> work) {
             return busy.filter(b -> work.isInstance(b.work())).isPresent();
         }

@@ -108,7 +108,7 @@ final class Archiving {
     static void ended(Turn turn, long id, Outcome outcome) {
         turn.archive.job().filter(job -> job.isAt(id)).ifPresent(job -> {
             turn.archive = turn.archive.over();
-            end(turn, job.operation(), ServerNews.failure(outcome));
+            end(turn, job.operation(), ServerTasks.failure(outcome));
         });
     }
 
@@ -116,6 +116,6 @@ final class Archiving {
             Turn turn,
             OperationId operation,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> failure) {
-        turn.pledge = turn.pledge.withOutcome(new AgentReport.Outcome(operation, failure));
+        PersistentState.taskEnded(turn, new AgentReport.Outcome(operation, failure));
     }
 }

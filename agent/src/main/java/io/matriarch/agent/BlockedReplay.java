@@ -31,7 +31,7 @@ final class BlockedReplay {
             return false;
         }
         if (turn.repair.fit().filter(Fit.BlocksCommits.class::isInstance).isPresent()) {
-            turn.repair = turn.repair.unfitted();
+            RepairProgress.forgetFit(turn);
             turn.serve(new ServerWork.Follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             return true;
         }
@@ -39,7 +39,7 @@ final class BlockedReplay {
         if (!turn.isDue(turn.server.blockCheckedNanos() + pause.toNanos())) {
             return false;
         }
-        turn.server = turn.server.with(d -> d.blockCheckedNanos = turn.now);
+        ServerNews.blockedReplayChecked(turn);
         turn.serve(new ServerWork.CheckFit(leader));
         return true;
     }

@@ -5,8 +5,10 @@ import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Works that were asked for: one after the other, each once; how it ended is remembered on disk and reported. */
 final class Errands {
@@ -14,7 +16,19 @@ final class Errands {
     /** A work that has not come to its end by then has failed. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
+    private static final int MOST_ERRANDS = 16;
+
     private Errands() {}
+
+    /** @return false if the queue is full */
+    static boolean offer(Turn turn, OperationId operation, ToAgent.Work work) {
+        if (turn.errands.size() >= MOST_ERRANDS) {
+            return false;
+        }
+        turn.errands = Stream.concat(turn.errands.stream(), Stream.of(new Errand(operation, work, false, turn.now)))
+                .toList();
+        return true;
+    }
 
     /** Whether a restart is under way: it waits for no further word. */
     static boolean isRestarting(Turn turn) {
@@ -73,9 +87,11 @@ final class Errands {
             return false;
         }
         if (!errand.begun()) {
-            turn.errands.set(0, errand.begin());
+            turn.errands = Stream.concat(
+                            Stream.of(errand.begin()), turn.errands.stream().skip(1))
+                    .toList();
             // Who asks for it does not wait for what failed before; what fails from now on waits as ever.
-            turn.repair = turn.repair.tryAt(turn.now);
+            RepairProgress.endBackoff(turn);
             if (turn.server.isUp()) {
                 turn.serve(turn.stop());
                 return true;
@@ -141,7 +157,8 @@ final class Errands {
     }
 
     private static void finish(Turn turn, Optional<String> failure) {
-        var errand = turn.errands.removeFirst();
-        turn.pledge = turn.pledge.withOutcome(new Outcome(errand.operation(), failure));
+        var errand = turn.errands.getFirst();
+        turn.errands = turn.errands.stream().skip(1).toList();
+        PersistentState.taskEnded(turn, new Outcome(errand.operation(), failure));
     }
 }

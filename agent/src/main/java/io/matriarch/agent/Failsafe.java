@@ -28,7 +28,7 @@ final class Failsafe {
                 turn.accord = turn.accord.asking(appeal(turn, asked));
             }
         } else if (asked.isPresent() && canDoWithout(turn)) {
-            turn.canary = turn.canary.vouchedForNoMore();
+            Singing.failsafeWithdrawn(turn);
             turn.accord = turn.accord.asking(asked.get().withdraw());
         }
     }
@@ -103,8 +103,8 @@ final class Failsafe {
                 .filter(asked -> !asked.withdrawn() && asked.isOfRow(appeal))
                 .isPresent();
         if (valid && appeal.epoch().equals(turn.pledge.accepted()) && isEverybody(turn, by)) {
-            turn.canary = turn.canary.vouching(
-                    appeal.epoch(), appeal.askedNanos() + appeal.gives().toNanos());
+            Singing.failsafeConfirmed(
+                    turn, appeal.epoch(), appeal.askedNanos() + appeal.gives().toNanos());
         }
     }
 
@@ -124,7 +124,7 @@ final class Failsafe {
                     .ifPresent(_ -> free(turn));
         } else if (isOutOfTheWay(turn) && !appeal.epoch().isBefore(turn.pledge.accepted())) {
             turn.accord = turn.accord.consenting(appeal, turn.in(appeal.binds()));
-            turn.pledge = turn.pledge.abstaining(appeal.binds());
+            PersistentState.failsafeAcknowledged(turn, appeal.binds());
         }
     }
 
@@ -141,7 +141,7 @@ final class Failsafe {
 
     private static void free(Turn turn) {
         turn.accord = turn.accord.free();
-        turn.pledge = turn.pledge.abstainingNoMore();
+        PersistentState.failsafeEnded(turn);
     }
 
     /** Whether this agent has promised to take no leader key yet. */
@@ -150,7 +150,7 @@ final class Failsafe {
         if (promise.isEmpty() || turn.isDue(promise.get().untilNanos())) {
             return false;
         }
-        turn.obstacle = Optional.of(promise.get()
+        turn.blockedBy(promise.get()
                 .to()
                 .map(appeal ->
                         appeal.leader() + " may still lead without etcd: it was promised not to take the leader key")

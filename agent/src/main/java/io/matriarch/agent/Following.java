@@ -25,12 +25,6 @@ final class Following {
 
     private static final Duration LONGEST_BETWEEN_CHECKS = Duration.ofSeconds(60);
 
-    /** How soon a next leader is asked again that has not received yet what this standby has, or does not answer. */
-    private static final Duration NOT_YET = Duration.ofMillis(50);
-
-    /** How soon one that leads is asked again when it does not answer. */
-    private static final Duration UNANSWERED = Duration.ofMillis(250);
-
     /** A server that accepts no connections and makes no progress for so long is stopped: then its disk says where it stands. */
     private static final Duration SHOULD_ANSWER = Duration.ofSeconds(30);
 
@@ -49,7 +43,7 @@ final class Following {
         if (turn.server.isUp() && turn.server.mayWrite()) {
             turn.serve(turn.giveWay());
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
-            turn.obstacle = Optional.of("the data directory belongs to another system, "
+            turn.blockedBy("the data directory belongs to another system, "
                     + turn.server.data().orElseThrow().system());
         } else if (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader)) {
             rejoin(turn, leaderReady, leader);
@@ -116,7 +110,7 @@ final class Following {
         switch (fit.get()) {
             case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.Follow(next));
             case Fit.InArchive() -> turn.serve(new ServerWork.Follow(next.after(CatchUp.RESTORE_FROM_ARCHIVE)));
-            case Fit.Ahead _, Fit.Unknown _, Fit.Untold _ -> askSoon(turn);
+            case Fit.Ahead _, Fit.Unknown _, Fit.Untold _ -> RepairProgress.checkFitSoon(turn);
             // What has to be stopped for it waits until that one leads.
             case Fit.Diverged _, Fit.OtherFork _, Fit.WalRemoved _, Fit.Foreign _ -> {}
         }
@@ -142,13 +136,6 @@ final class Following {
                         .isPresent());
     }
 
-    /** Whether it fits is a question again in a moment. */
-    private static void askSoon(Turn turn) {
-        var then = turn.in(NOT_YET);
-        turn.repair = turn.repair.unfitted().tryAt(then);
-        turn.isDue(then);
-    }
-
     private static boolean wasStandby(Turn turn) {
         return turn.server.data().filter(DataDirectory.Present::standby).isPresent();
     }
@@ -159,9 +146,7 @@ final class Following {
             return;
         }
         if (isStreamingFrom(turn, leader)) {
-            if (turn.repair.fit().isPresent() || turn.repair.checks() > 0 || turn.repair.failures() > 0) {
-                turn.repair = Repair.none(turn.now);
-            }
+            RepairProgress.streams(turn);
             if (turn.server.leftover() && turn.duty.side().isEmpty()) {
                 turn.serve(new ServerWork.DiscardReplaced());
             } else if (!turn.server.converged()) {
@@ -180,7 +165,7 @@ final class Following {
      * write another fork's WAL of the same timeline number over its own.
      */
     private static void changeOver(Turn turn, Upstream leader) {
-        turn.obstacle = turn.repair.why();
+        turn.repair.why().ifPresent(turn::blockedBy);
         if (turn.duty.side().isPresent() || !turn.mayTry()) {
             return;
         }
@@ -195,11 +180,11 @@ final class Following {
             case Fit.Unknown(var why) -> whenUnknown(turn, leader, why);
             case Fit.Untold(var advancing) -> whenUntold(turn, leader, advancing);
             case Fit.Ahead ahead -> {
-                askSoon(turn);
-                turn.obstacle = Optional.of(lacking(ahead));
+                RepairProgress.checkFitSoon(turn);
+                turn.blockedBy(lacking(ahead));
             }
             case Fit.Diverged _, Fit.OtherFork _, Fit.WalRemoved _ -> turn.serve(turn.stop());
-            case Fit.Foreign(var theirs) -> turn.obstacle = Optional.of("the leader is of another system, " + theirs);
+            case Fit.Foreign(var theirs) -> turn.blockedBy("the leader is of another system, " + theirs);
         }
     }
 
@@ -209,7 +194,7 @@ final class Following {
         } else if (isLeftByAnother(turn, leader)) {
             turn.serve(new ServerWork.Detach());
         } else {
-            askAgain(turn, "the leader does not answer: " + why);
+            RepairProgress.fitUnknown(turn, "the leader does not answer: " + why);
         }
     }
 
@@ -225,7 +210,7 @@ final class Following {
         } else if (turn.repair.stall().exceeds(SHOULD_ANSWER)) {
             restart(turn);
         } else {
-            askAgain(turn, quotedOr(turn, UNTOLD));
+            RepairProgress.fitUnknown(turn, quotedOr(turn, UNTOLD));
         }
     }
 
@@ -234,15 +219,8 @@ final class Following {
     }
 
     private static void restart(Turn turn) {
-        turn.repair = turn.repair.unfitted().with(turn.repair.stall().restarted());
+        RepairProgress.restarted(turn);
         turn.serve(turn.stop());
-    }
-
-    private static void askAgain(Turn turn, String why) {
-        var then = turn.in(UNANSWERED);
-        turn.repair = turn.repair.unanswered(why, then);
-        turn.isDue(then);
-        turn.obstacle = turn.repair.why();
     }
 
     /** PostgreSQL would go on looking for its last leader, and take what that one has when it is back: perhaps WAL of another fork. */
@@ -282,15 +260,14 @@ final class Following {
                     return;
                 }
                 case Fit.Foreign(var theirs) -> {
-                    turn.obstacle = Optional.of("the leader is of another system, " + theirs);
+                    turn.blockedBy("the leader is of another system, " + theirs);
                 }
-                case Fit.Unknown(var why) -> turn.obstacle = Optional.of("the leader does not answer: " + why);
-                case Fit.Untold _ -> turn.obstacle = Optional.of(quotedOr(turn, UNTOLD));
-                case Fit.Ahead ahead -> turn.obstacle = Optional.of(lacking(ahead));
-                case Fit.CanStream _, Fit.BlocksCommits _ -> turn.obstacle = Optional.of(whyNotYet(turn));
+                case Fit.Unknown(var why) -> turn.blockedBy("the leader does not answer: " + why);
+                case Fit.Untold _ -> turn.blockedBy(quotedOr(turn, UNTOLD));
+                case Fit.Ahead ahead -> turn.blockedBy(lacking(ahead));
+                case Fit.CanStream _, Fit.BlocksCommits _ -> turn.blockedBy(whyNotYet(turn));
                 case Fit.InArchive() ->
-                    turn.obstacle =
-                            Optional.of("the leader has removed WAL that it needs; restoring it from the archive");
+                    turn.blockedBy("the leader has removed WAL that it needs; restoring it from the archive");
             }
             if (isOverdue(turn, fit.get())) {
                 restart(turn);
@@ -304,12 +281,14 @@ final class Following {
         var since = turn.server.sinceNanos();
         if (turn.duty.side().isEmpty()
                 && turn.isDue(since + SHOULD_STREAM.toNanos())
-                && turn.isDue(turn.repair.checkNotBefore())) {
-            var pause = SHOULD_STREAM.multipliedBy(1L << Math.min(turn.repair.checks(), 5));
-            var bounded = pause.compareTo(LONGEST_BETWEEN_CHECKS) < 0 ? pause : LONGEST_BETWEEN_CHECKS;
-            turn.repair = turn.repair.checkAgain(turn.in(bounded));
+                && RepairProgress.beginCheck(turn, pauseAfterCheck(turn.repair.checks()))) {
             turn.serve(new ServerWork.CheckFit(leader));
         }
+    }
+
+    private static Duration pauseAfterCheck(int earlierChecks) {
+        var pause = SHOULD_STREAM.multipliedBy(1L << Math.min(earlierChecks, 5));
+        return pause.compareTo(LONGEST_BETWEEN_CHECKS) < 0 ? pause : LONGEST_BETWEEN_CHECKS;
     }
 
     /** A server whose connections are all in use cannot be asked, and may well be streaming. */
@@ -388,7 +367,7 @@ final class Following {
             // A fork that cannot be rewound is kept in quarantine all the same, and that is the rewind's part.
             case Fit.Diverged _, Fit.OtherFork _ -> turn.serve(new ServerWork.Rewind(leader));
             case Fit.WalRemoved _ -> copy(turn, leader);
-            case Fit.Foreign(var theirs) -> turn.obstacle = Optional.of("the leader is of another system, " + theirs);
+            case Fit.Foreign(var theirs) -> turn.blockedBy("the leader is of another system, " + theirs);
             case Fit.Unknown(var why) -> startUndecided(turn, leader, whole, "the leader does not answer: " + why);
             // The rewind keeps all WAL in quarantine and fails, after which it is copied.
             case Fit.Untold _ when isUnreadable(turn, whole) -> turn.serve(new ServerWork.Rewind(leader));
@@ -415,11 +394,10 @@ final class Following {
      * one that has less WAL, or does not answer, may have another fork's by the time that it ships any.
      */
     private static void startUndecided(Turn turn, Upstream leader, DataDirectory.Present whole, String why) {
-        turn.obstacle = Optional.of(why);
+        turn.blockedBy(why);
         if (whole.standby()) {
             turn.serve(isOutside(turn) ? new ServerWork.StartStandby(leader) : new ServerWork.StartAlone());
-        } else if (turn.isDue(turn.repair.checkNotBefore())) {
-            turn.repair = turn.repair.checkAgain(turn.in(SHOULD_STREAM));
+        } else if (RepairProgress.beginCheck(turn, SHOULD_STREAM)) {
             turn.serve(new ServerWork.CheckFit(leader));
         }
     }

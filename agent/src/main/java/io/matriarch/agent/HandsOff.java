@@ -4,7 +4,6 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -38,15 +37,10 @@ final class HandsOff {
 
     /** The pause is over, and anything may have been changed meanwhile. */
     static void end(Turn turn) {
-        turn.duty = turn.duty.withReconfigure(true);
-        turn.repair = Repair.none(turn.now);
-        turn.acknowledging = turn.acknowledging.unapplied();
-        turn.server = turn.server.with(d -> {
-            d.directory = Optional.empty();
-            d.endSought = false;
-            d.endOfWal = Optional.empty();
-            d.following = Optional.empty();
-        });
+        ServerTasks.requestReconfigure(turn);
+        RepairProgress.reset(turn);
+        Acknowledgements.forgetApplied(turn);
+        ServerNews.changedByHand(turn);
     }
 
     /** The troubles of a report; with the confirmation once no work is under way that changes the server. */

@@ -21,7 +21,7 @@ final class Leading {
 
     static void pursue(Turn turn, Lead goal) {
         if (goal.system().filter(turn.server::isForeignTo).isPresent()) {
-            turn.obstacle = Optional.of("the data directory belongs to another system, "
+            turn.blockedBy("the data directory belongs to another system, "
                     + turn.server.data().orElseThrow().system());
         } else if (isOfAnotherTime(turn, goal)) {
             takeRestored(turn, goal.restored().orElseThrow());
@@ -70,7 +70,7 @@ final class Leading {
         // Somebody else may have promoted it, before it had all that it must have.
         if (!turn.hasAuthorityFor(goal.epoch())
                 && lacksWal(goal, turn.server.seen().position())) {
-            turn.obstacle = Optional.of("lacks WAL up to " + goal.notBefore().orElseThrow());
+            turn.blockedBy("lacks WAL up to " + goal.notBefore().orElseThrow());
             return;
         }
         if (!LeaseKeeping.isHeldFor(turn, goal)) {
@@ -92,8 +92,7 @@ final class Leading {
         var behind = written.isPresent()
                 && shown.filter(timeline -> timeline.compareTo(written.get()) < 0)
                         .isPresent();
-        if (behind && turn.duty.side().isEmpty() && turn.isDue(turn.repair.checkNotBefore())) {
-            turn.repair = turn.repair.checkAgain(turn.in(CHECKPOINT_AGAIN));
+        if (behind && turn.duty.side().isEmpty() && RepairProgress.beginCheck(turn, CHECKPOINT_AGAIN)) {
             turn.serve(new ServerWork.Checkpoint());
         }
     }
@@ -101,7 +100,7 @@ final class Leading {
     private static void asStandby(Turn turn, Lead goal) {
         var position = turn.server.seen().position();
         if (lacksWal(goal, position)) {
-            turn.obstacle = Optional.of("waits for WAL up to %s, has %s"
+            turn.blockedBy("waits for WAL up to %s, has %s"
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
@@ -133,7 +132,7 @@ final class Leading {
 
     private static void initialize(Turn turn, Lead goal, String lack) {
         if (!goal.mayInitialize()) {
-            turn.obstacle = Optional.of(lack);
+            turn.blockedBy(lack);
         } else if (LeaseKeeping.isHeldFor(turn, goal) && turn.mayTry()) {
             turn.serve(new ServerWork.Initialize());
         }
@@ -145,7 +144,7 @@ final class Leading {
         }
         var end = turn.server.endOfWal();
         if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
-            turn.obstacle = Optional.of("lacks WAL up to " + goal.notBefore().orElseThrow());
+            turn.blockedBy("lacks WAL up to " + goal.notBefore().orElseThrow());
         } else if (LeaseKeeping.isHeldFor(turn, goal)) {
             if (whole.standby()) {
                 turn.serve(new ServerWork.StartAlone());
@@ -168,7 +167,7 @@ final class Leading {
                 && !turn.channels.isEmpty()
                 && !turn.isDue(turn.server.sinceNanos() + WORD_PATIENCE.toNanos());
         if (waits) {
-            turn.obstacle = Optional.of("PostgreSQL ended by itself; waits for the orchestrator's word");
+            turn.blockedBy("PostgreSQL ended by itself; waits for the orchestrator's word");
         }
         return waits;
     }

@@ -31,8 +31,7 @@ final class LeaseKeeping {
     static void fence(Turn turn) {
         var server = turn.server;
         if (server.doomed() && HandsOff.sparesProcesses(turn)) {
-            turn.server = turn.server.with(d -> d.crashed = false);
-            ServerNews.wentDown(turn);
+            ServerNews.stopped(turn);
             return;
         }
         if (server.doomed()) {
@@ -167,7 +166,7 @@ final class LeaseKeeping {
         if (turn.hasAuthorityFor(goal.epoch())) {
             return true;
         }
-        turn.obstacle = turn.holding.refusal();
+        turn.holding.refusal().ifPresent(turn::blockedBy);
         ask(turn, goal);
         return false;
     }
@@ -239,7 +238,7 @@ final class LeaseKeeping {
         if (turn.server.isDown()
                 && answered.sentNanos() - turn.server.sinceNanos() >= 0
                 && hasAffirmed(turn, call.get().call(), answered.answer())) {
-            turn.server = turn.server.with(draft -> draft.affirmed = true);
+            ServerNews.restartAffirmed(turn);
         }
         if (call.get().call() instanceof LeaseCall.Affirm && !turn.server.affirmed()) {
             turn.holding = turn.holding.recordAgain(turn.in(UNKNOWN_RETRY));
@@ -264,10 +263,9 @@ final class LeaseKeeping {
     private static void acquired(Turn turn, Acquisition acquisition, long sent) {
         switch (acquisition) {
             case Acquisition.Taken(var lease, var standbys) -> {
-                turn.acknowledging = turn.acknowledging.recorded(standbys);
+                Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.taken(
                         lease, authorityOf(turn, sent, turn.config.lease().ttl()));
-                turn.pledge = turn.pledge.withLease(lease);
             }
             case Acquisition.HeldBy(var holder) -> {
                 end(turn);
@@ -292,7 +290,7 @@ final class LeaseKeeping {
     private static void renewed(Turn turn, Renewal renewal, long sent) {
         switch (renewal) {
             case Renewal.Renewed(var ttl, var standbys) -> {
-                turn.acknowledging = turn.acknowledging.recorded(standbys);
+                Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.renewed(authorityOf(turn, sent, ttl));
             }
             case Renewal.Lost(var why) -> lose(turn, why);
@@ -333,15 +331,14 @@ final class LeaseKeeping {
 
     private static void recorded(Turn turn, Recording recording) {
         switch (recording) {
-            case Recording.Recorded(var standbys) ->
-                turn.acknowledging = turn.acknowledging.recorded(Optional.of(standbys));
+            case Recording.Recorded(var standbys) -> Acknowledgements.readFromEtcd(turn, Optional.of(standbys));
             case Recording.NotRecorded(var standbys)
             when isOfALaterLeader(turn, standbys) -> {
                 end(turn);
                 turn.holding = turn.holding.refused("the leader key was lost: another leads", turn.now);
             }
             case Recording.NotRecorded(var standbys) -> {
-                turn.acknowledging = turn.acknowledging.recorded(standbys);
+                Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.recordAgain(turn.in(UNKNOWN_RETRY));
             }
             // The next keepalive tells what is there.
@@ -384,13 +381,12 @@ final class LeaseKeeping {
     /** This leadership is over, whatever standbys have acknowledged. */
     private static void end(Turn turn) {
         lose(turn);
-        turn.acknowledging = turn.acknowledging.unrecorded();
-        turn.canary = Canary.silent(turn.now);
+        Acknowledgements.leadershipEnded(turn);
+        Singing.leadershipEnded(turn);
     }
 
     private static void lose(Turn turn) {
         turn.holding = turn.holding.lost(turn.now);
-        turn.pledge = turn.pledge.withoutLease();
     }
 
     /** Counted from when the call was sent, not from its answer: etcd may have begun to count at once. */

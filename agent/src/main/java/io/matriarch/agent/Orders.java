@@ -1,6 +1,5 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.AgentState.Errand;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
@@ -8,14 +7,26 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the orchestrators say. */
 final class Orders {
 
-    private static final int MOST_ERRANDS = 16;
-
     private Orders() {}
+
+    static void opened(Turn turn, long channel) {
+        if (!turn.channels.contains(channel)) {
+            turn.channels =
+                    Stream.concat(turn.channels.stream(), Stream.of(channel)).toList();
+        }
+        turn.watch.told().ifPresent(report -> turn.send(channel, new FromAgent.Reported(report)));
+    }
+
+    static void closed(Turn turn, long channel) {
+        turn.channels = turn.channels.stream().filter(open -> open != channel).toList();
+    }
 
     static void take(Turn turn, long channel, ToAgent message) {
         switch (message) {
@@ -26,12 +37,7 @@ final class Orders {
             case ToAgent.Perform perform -> perform(turn, channel, perform);
             case ToAgent.Consider(var appeal) -> Failsafe.asked(turn, appeal);
             case ToAgent.Confirm(var appeal, var by) -> Failsafe.confirmed(turn, appeal, by);
-            case ToAgent.RequestReport() -> {
-                turn.watch = turn.watch.want();
-                // One that is under way may have begun before; given up for another it would never end while the server
-                // hangs.
-                turn.lookNow |= turn.watch.observing().isEmpty();
-            }
+            case ToAgent.RequestReport() -> Reporting.requested(turn);
             case ToAgent.FindDrift(var question) -> turn.act(new Action.FindDrift(channel, question));
             case ToAgent.Retire(var onlyIfIdle) -> {
                 var idle = turn.holding.handle().isEmpty() && turn.duty.isIdle();
@@ -54,7 +60,7 @@ final class Orders {
         // A leader that hears the same again shall see to it: somebody may have changed roles or databases by hand.
         if (!ServerSettings.of(config).equals(turn.settings())
                 || turn.server.seen().isWritable()) {
-            turn.duty = turn.duty.withReconfigure(true);
+            ServerTasks.requestReconfigure(turn);
         }
         if (turn.config.keepsHandsOff() && !config.keepsHandsOff()) {
             HandsOff.end(turn);
@@ -87,12 +93,29 @@ final class Orders {
         if (isOvertaken(turn, assignment) || isBack(turn, assignment)) {
             return;
         }
-        if (turn.isAnotherWay(assignment)) {
-            turn.repair = Repair.none(turn.now);
-            turn.duty = turn.duty.withoutQuestion();
-            turn.server = turn.server.with(draft -> draft.bidden = turn.server.isDown());
+        if (isAnotherWay(turn, assignment)) {
+            RepairProgress.reset(turn);
+            ServerTasks.abandonFitCheck(turn);
+            ServerNews.reassigned(turn);
         }
-        turn.pledge = turn.pledge.accept(assignment);
+        PersistentState.accept(turn, assignment);
+    }
+
+    /** Whether {@code assignment} leads somewhere else than the present one, so that what failed on the way there is forgotten. */
+    private static boolean isAnotherWay(Turn turn, Assignment assignment) {
+        return turn.pledge
+                .assignment()
+                .map(present -> !way(present).equals(way(assignment)))
+                .orElse(true);
+    }
+
+    private static List<Object> way(Assignment assignment) {
+        return switch (assignment) {
+            case Assignment.Lead goal -> List.of("lead", goal.epoch(), goal.upstream());
+            case Assignment.Follow goal -> List.of("follow", goal.epoch(), AgentDecider.serverOf(goal));
+            case Assignment.Detach goal -> List.of("detach", goal.epoch());
+            case Assignment.Rest goal -> List.of("rest", goal.epoch());
+        };
     }
 
     /**
@@ -154,10 +177,8 @@ final class Orders {
                     "epoch %s is not the one of the assignment, %s".formatted(perform.epoch(), turn.pledge.accepted()));
         } else if (Archiving.jobOf(perform).isPresent()) {
             Archiving.order(turn, operation, Archiving.jobOf(perform).get());
-        } else if (turn.errands.size() >= MOST_ERRANDS) {
+        } else if (!Errands.offer(turn, operation, perform.work())) {
             reject(turn, channel, Optional.of(operation), "too many works wait already");
-        } else {
-            turn.errands.add(new Errand(operation, perform.work(), false, turn.now));
         }
     }
 

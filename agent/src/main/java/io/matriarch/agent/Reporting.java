@@ -61,6 +61,7 @@ final class Reporting {
 
     /** A2: what was promised goes to disk first. */
     static void save(Turn turn) {
+        PersistentState.copyLease(turn);
         var due = turn.watch.saving().isEmpty() && !turn.saved.equals(turn.pledge);
         if (due && turn.isDue(turn.watch.saveNotBefore())) {
             var id = turn.nextId();
@@ -75,7 +76,7 @@ final class Reporting {
             if (saved.onDisk()) {
                 turn.saved = saving.pledge();
             } else {
-                turn.obstacle = Optional.of("the pledge cannot be written to disk");
+                turn.blockedBy("the pledge cannot be written to disk");
             }
         });
     }
@@ -87,6 +88,39 @@ final class Reporting {
                 state.looking(id, now),
                 List.of(new Action.Observe(id)),
                 state.quiet().untilNanos());
+    }
+
+    /** An orchestrator has asked for a report, which is to show the server as it is from now on. */
+    static void requested(Turn turn) {
+        turn.watch = turn.watch.want();
+        // A poll under way is not replaced: while the server hangs, none would ever end.
+        turn.lookNow |= turn.watch.observing().isEmpty();
+    }
+
+    /** The server is polled in this step, even if a poll is under way. */
+    static void pollNow(Turn turn) {
+        turn.lookNow = true;
+    }
+
+    static void observed(Turn turn, Input.Observed observed) {
+        if (turn.watch.observing().filter(id -> id == observed.id()).isEmpty()) {
+            return;
+        }
+        turn.watch = turn.watch.looked();
+        turn.seen = true;
+        var outdated = observed.id() < turn.server.trustFrom();
+        turn.lookNow |= outdated || turn.watch.wanted() == Wanted.AFTER_THE_NEXT_LOOK;
+        if (!outdated) {
+            ServerNews.observed(turn, observed.report());
+        }
+    }
+
+    static void publishEnded(Turn turn, boolean reachedEtcd) {
+        turn.watch = turn.watch.heard(reachedEtcd ? Optional.empty() : Optional.of(turn.now));
+    }
+
+    static void sidecarsChecked(Turn turn, List<String> troubles) {
+        turn.troubles = troubles;
     }
 
     static void observe(Turn turn) {
@@ -213,7 +247,7 @@ final class Reporting {
                 turn.authorityLeft(),
                 activity,
                 outcomes(turn),
-                turn.obstacle,
+                turn.obstacle(),
                 hasKeptPledge(turn, postgres) ? Optional.of(turn.saved.accepted()) : Optional.empty(),
                 ailment(turn),
                 HandsOff.told(turn, activity.isPresent()),
@@ -310,9 +344,8 @@ final class Reporting {
     }
 
     private static PostgresReport running(Turn turn, PostgresReport seen) {
-        var ending = turn.server.doomed() || turn.duty.kill().isPresent() || turn.duty.isAt(ServerWork.Stop.class);
-        var starting = seen.state() == ServerState.UNKNOWN
-                && turn.duty.busy().filter(busy -> busy.work().startsProcess()).isPresent();
+        var ending = turn.server.doomed() || turn.duty.isStopping();
+        var starting = seen.state() == ServerState.UNKNOWN && turn.duty.isStarting();
         var state = ending ? ServerState.STOPPING : starting ? ServerState.STARTING : seen.state();
         if (state == seen.state() && seen.system().isPresent()) {
             return seen;

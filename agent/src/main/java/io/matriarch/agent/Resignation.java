@@ -16,12 +16,9 @@ final class Resignation {
 
     private Resignation() {}
 
-    /** Keeps in mind when the leader will have served nobody for long enough. */
-    static void watch(Turn turn) {
-        var next = mayBeInTheWay(turn) && !serves(turn) ? Optional.of(moment(turn)) : Optional.<Long>empty();
-        if (!next.equals(turn.server.resignsAt())) {
-            turn.server = turn.server.with(d -> d.resignsAt = next);
-        }
+    /** When the primary will have been unavailable for too long; empty while it serves, or keeps no other from being promoted. */
+    static Optional<Long> deadline(Turn turn) {
+        return mayBeInTheWay(turn) && !serves(turn) ? Optional.of(moment(turn)) : Optional.empty();
     }
 
     /**

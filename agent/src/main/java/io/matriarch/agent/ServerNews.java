@@ -1,11 +1,8 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.AgentState.Wanted;
 import io.matriarch.agent.ServerView.Presence;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
-import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.WalKeeping;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -13,22 +10,14 @@ import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
-import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What observations and the results of works say about the server. */
+/** Keeps {@link ServerView} up to date with polls of the server and with the work that begins and ends on it. */
 final class ServerNews {
-
-    private static final Duration KILL_RETRY = Duration.ofMillis(100);
-    private static final Duration KILL_AGAIN = Duration.ofMillis(50);
-    private static final Duration COUNT_AGAIN = Duration.ofSeconds(1);
-
-    /** A server that ran this long before it fell did not fall because of how it was started. */
-    private static final Duration STABLE = Duration.ofSeconds(60);
 
     /** How long others may take after a change of leader, and after each other, until they stream from whom they shall. */
     private static final Duration GATHERING = Duration.ofSeconds(5);
@@ -36,46 +25,23 @@ final class ServerNews {
     /** How often the slots of a standby are looked through, though nobody was seen to leave. */
     private static final Duration SLOTS_SEEN_TO = Duration.ofMinutes(1);
 
-    /** A standby that has ended so often in a row is copied: once, for where that does not help another copy will not. */
-    private static final int HOPELESS = 4;
-
-    /** About two minutes of attempts. */
-    private static final int FAILED_STARTS = 8;
-
     private ServerNews() {}
 
     /** What the postmaster has left behind is ended at once; nobody has to look for that. */
     static void exited(Turn turn) {
-        var crashed = turn.server.isUp() && !isBeingStarted(turn) && !isBeingStopped(turn);
+        var crashed = turn.server.isUp() && !turn.duty.isStarting() && !turn.duty.isStopping();
         turn.server = turn.server.with(d -> {
             d.exitHeard = true;
             d.doomed |= crashed;
             d.crashed |= crashed;
             d.seen = crashed ? d.seen.failed("its main process has ended") : d.seen;
         });
-        turn.lookNow |= !crashed;
-    }
-
-    private static boolean isBeingStarted(Turn turn) {
-        return turn.duty.busy().filter(busy -> busy.work().startsProcess()).isPresent();
-    }
-
-    private static boolean isBeingStopped(Turn turn) {
-        return turn.duty.isAt(ServerWork.Stop.class) || turn.duty.kill().isPresent();
-    }
-
-    static void observed(Turn turn, Input.Observed observed) {
-        if (turn.watch.observing().filter(id -> id == observed.id()).isEmpty()) {
-            return;
+        if (!crashed) {
+            Reporting.pollNow(turn);
         }
-        turn.watch = turn.watch.looked();
-        turn.seen = true;
-        turn.lookNow |= turn.watch.wanted() == Wanted.AFTER_THE_NEXT_LOOK;
-        if (observed.id() < turn.server.trustFrom()) {
-            turn.lookNow = true;
-            return;
-        }
-        var report = observed.report();
+    }
+
+    static void observed(Turn turn, PostgresReport report) {
         var hadNoRoom = hasNoRoom(turn);
         switch (turn.server.presence()) {
             case UNSEEN -> {}
@@ -95,9 +61,8 @@ final class ServerNews {
                 }
             }
         }
-        // What failed for want of room may succeed now; a copy may have failed because it takes up all there is.
-        if (hadNoRoom && !hasNoRoom(turn) && turn.server.data().isPresent() && !turn.repair.mustClone()) {
-            turn.repair = turn.repair.tryAt(turn.now);
+        if (hadNoRoom && !hasNoRoom(turn)) {
+            RepairProgress.diskSpaceFreed(turn);
         }
     }
 
@@ -108,11 +73,11 @@ final class ServerNews {
     private static void observedUp(Turn turn, PostgresReport report) {
         // A postmaster that has left processes behind is neither gone nor there.
         var gone = isGone(report) || (turn.server.exitHeard() && report.state() == ServerState.UNKNOWN);
-        if (gone && (isBeingStarted(turn) || isBeingStopped(turn))) {
+        if (gone && (turn.duty.isStarting() || turn.duty.isStopping())) {
             return;
         }
         if (streams(turn.server.seen()) && !streams(report)) {
-            turn.repair = turn.repair.checkNotBefore(turn.in(Following.SHOULD_STREAM));
+            RepairProgress.awaitStreaming(turn);
         }
         var applies = applies(turn.server.seen(), report);
         var gathering = isGathering(turn, report);
@@ -213,74 +178,89 @@ final class ServerNews {
         };
     }
 
-    static void ended(Turn turn, Input.Ended ended) {
-        if (turn.duty.kill().filter(id -> id == ended.id()).isPresent()) {
-            killEnded(turn, ended.result());
-            return;
+    static void began(Turn turn, long id, ServerWork work) {
+        if (work.startsProcess()) {
+            turn.server = turn.server.up(work.givesWrites(), turn.now);
         }
-        turn.duty.workOf(ended.id()).ifPresent(work -> workEnded(turn, work, ended.result()));
-    }
-
-    private static void workEnded(Turn turn, ServerWork work, WorkResult result) {
-        turn.duty = turn.duty.end(work);
-        if (work.startsProcess() && turn.duty.kill().isPresent()) {
-            // That one may have looked before there was a process: what it says of none being left is worth nothing.
-            turn.duty = turn.duty.killed(turn.now);
+        if (work.leadsElsewhere()) {
+            turn.server = turn.server.with(d -> d.detached = false);
         }
         if (!work.runsBeside()) {
-            turn.distrustOlder();
-        }
-        switch (result) {
-            case WorkResult.Plain(var outcome) -> plain(turn, work, outcome);
-            case WorkResult.Adopted(var running) -> adopted(turn, running);
-            case WorkResult.Inspected(var directory) -> inspected(turn, directory);
-            case WorkResult.Fitted(var fit) -> fitted(turn, work, fit);
-            case WorkResult.Counted(var outcome, var barrier) -> counted(turn, work, outcome, barrier);
-            case WorkResult.EndOfWal(var position) ->
-                turn.server = turn.server.with(d -> {
-                    d.endSought = true;
-                    d.endOfWal = position;
-                });
+            turn.server = turn.server.with(d -> {
+                d.mayWrite |= work.givesWrites();
+                d.trustFrom = id;
+            });
         }
     }
 
-    private static void killEnded(Turn turn, WorkResult result) {
-        var done = result instanceof WorkResult.Plain(var outcome) && outcome instanceof Outcome.Done;
-        var mayHaveStarted = isBeingStarted(turn);
-        turn.duty = turn.duty.killed(turn.in(done ? KILL_AGAIN : KILL_RETRY));
-        if (done && !mayHaveStarted) {
-            turn.duty = turn.duty.killed(turn.now);
-            wentDown(turn);
-        } else {
-            // What was seen before says nothing of what is left.
-            turn.server = turn.server.with(d -> d.seen = PostgresReport.of(ServerState.UNKNOWN)
-                    .with(d.seen.supplies().disks()));
-        }
+    static void killBegan(Turn turn, long id) {
+        turn.server = turn.server.with(d -> d.trustFrom = id);
+    }
+
+    /** A kill has ended without proof that no process is left, so the last poll says nothing any more. */
+    static void mayHaveSurvived(Turn turn) {
+        turn.server = turn.server.with(d -> d.seen =
+                PostgresReport.of(ServerState.UNKNOWN).with(d.seen.supplies().disks()));
+    }
+
+    /** No process is left, and that is not a crash. */
+    static void stopped(Turn turn) {
+        turn.server = turn.server.with(d -> d.crashed = false);
+        wentDown(turn);
     }
 
     static void wentDown(Turn turn) {
-        var lived = turn.now - turn.server.sinceNanos();
-        if (turn.server.crashed()) {
-            var again = turn.server.isUp() && lived < STABLE.toNanos();
-            turn.repair = again && turn.repair.failures() > 0
-                    ? turn.repair.failed(
-                            "PostgreSQL ended by itself",
-                            turn.afterBackoff(turn.repair.failures(), Turn.LONGEST_BACKOFF))
-                    : Repair.none(turn.now).failed("PostgreSQL ended by itself", turn.now);
-            var hasRoom = Shortages.of(turn.server.seen()).isEmpty();
-            if (turn.repair.failures() == HOPELESS && hasRoom && !turn.isToLead()) {
-                turn.repair = turn.repair.onlyAClone(true);
-            }
-        }
-        if (turn.server.mayWrite()) {
-            // What it may have written since it was compared with a leader may speak against that.
-            turn.repair = turn.repair.unfitted();
-        }
+        RepairProgress.serverEnds(turn);
         turn.server = turn.server.down(turn.now);
-        turn.distrustOlder();
+        distrustOlder(turn);
     }
 
-    private static void adopted(Turn turn, boolean running) {
+    /** Polls that began before this moment tell nothing about the server as it is now. */
+    static void distrustOlder(Turn turn) {
+        var id = turn.nextId();
+        turn.server = turn.server.with(d -> d.trustFrom = id);
+        Reporting.pollNow(turn);
+    }
+
+    /** A new assignment for a stopped server is the orchestrator's decision on what follows its crash. */
+    static void reassigned(Turn turn) {
+        turn.server = turn.server.with(d -> d.bidden = turn.server.isDown());
+    }
+
+    /** See {@link LeaseKeeping#isAffirmed}. */
+    static void restartAffirmed(Turn turn) {
+        turn.server = turn.server.with(d -> d.affirmed = true);
+    }
+
+    static void blockedReplayChecked(Turn turn) {
+        turn.server = turn.server.with(d -> d.blockCheckedNanos = turn.now);
+    }
+
+    static void updateDemotionDeadline(Turn turn) {
+        var next = Resignation.deadline(turn);
+        if (!next.equals(turn.server.resignsAt())) {
+            turn.server = turn.server.with(d -> d.resignsAt = next);
+        }
+    }
+
+    /** An operator may have changed the data directory or the upstream. */
+    static void changedByHand(Turn turn) {
+        turn.server = turn.server.with(d -> {
+            d.directory = Optional.empty();
+            d.endSought = false;
+            d.endOfWal = Optional.empty();
+            d.following = Optional.empty();
+        });
+    }
+
+    static void endOfWalFound(Turn turn, WorkResult.EndOfWal found) {
+        turn.server = turn.server.with(d -> {
+            d.endSought = true;
+            d.endOfWal = found.position();
+        });
+    }
+
+    static void adopted(Turn turn, boolean running) {
         turn.server = turn.server.with(d -> {
             d.presence = running ? Presence.UP : Presence.DOWN;
             d.mayWrite = running && (d.mayWrite || !turn.config.keepsHandsOff());
@@ -289,7 +269,7 @@ final class ServerNews {
     }
 
     /** A server whose directory holds standby.signal has not been promoted: that file goes before the first write is accepted. */
-    private static void inspected(Turn turn, DataDirectory directory) {
+    static void inspected(Turn turn, DataDirectory directory) {
         var standby = directory instanceof DataDirectory.Present whole && whole.standby();
         var unclean = directory instanceof DataDirectory.Present whole && !whole.standby() && !whole.cleanlyShutDown();
         turn.server = turn.server.with(d -> {
@@ -300,55 +280,9 @@ final class ServerNews {
         });
     }
 
-    private static void fitted(Turn turn, ServerWork work, Fit fit) {
-        var still = turn.pledge
-                .assignment()
-                .flatMap(AgentDecider::followed)
-                .filter(leader -> work.equals(new ServerWork.CheckFit(leader)));
-        if (still.isEmpty()) {
-            return;
-        }
-        turn.repair = turn.repair.fitted(fit).with(turn.repair.stall().after(fit, turn.server.seen(), turn.now));
-        if (fit instanceof Fit.WalRemoved) {
-            turn.repair = turn.repair.onlyAClone(true);
-        }
-    }
-
-    private static void plain(Turn turn, ServerWork work, Outcome outcome) {
-        var failure = failure(outcome);
-        Errands.ended(turn, work, failure);
-        if (failure.isPresent()) {
-            failed(turn, work, failure.get(), outcome instanceof Outcome.TimedOut);
-        } else {
-            done(turn, work);
-        }
-    }
-
-    /** Why it was not done; empty when it was. */
-    static Optional<String> failure(Outcome outcome) {
-        return switch (outcome) {
-            case Outcome.Done() -> Optional.empty();
-            case Outcome.Failed(var why) -> Optional.of(why);
-            case Outcome.TimedOut(var what) -> Optional.of("no end in time: " + what);
-        };
-    }
-
-    private static void counted(Turn turn, ServerWork work, Outcome outcome, Optional<Lsn> barrier) {
-        if (work instanceof ServerWork.Count count) {
-            // Whatever did not succeed may have been heard by some of its processes.
-            turn.acknowledging = outcome instanceof Outcome.Done
-                    ? turn.acknowledging.applied(count.epoch(), count.standbys(), barrier)
-                    : turn.acknowledging.unapplied();
-        }
-        plain(turn, work, outcome);
-    }
-
-    private static void done(Turn turn, ServerWork work) {
+    static void done(Turn turn, ServerWork work) {
         switch (work) {
-            case ServerWork.Stop _ -> {
-                turn.server = turn.server.with(d -> d.crashed = false);
-                wentDown(turn);
-            }
+            case ServerWork.Stop _ -> stopped(turn);
             case ServerWork.StartPrimary _, ServerWork.StartAlone _ -> cameUp(turn);
             case ServerWork.StartStandby(var leader) -> {
                 cameUp(turn);
@@ -367,9 +301,6 @@ final class ServerNews {
                 follows(turn, leader);
                 // Once it streams there is no hurry any more, and its configuration says so.
                 turn.server = turn.server.with(d -> d.converged = false);
-                // It fits, or nobody could say. PostgreSQL needs a moment, and the leader has other things to do than
-                // to be asked again.
-                turn.repair = turn.repair.unfitted().checkNotBefore(turn.in(Following.SHOULD_STREAM));
             }
             case ServerWork.Detach _ ->
                 turn.server = turn.server.with(d -> {
@@ -378,42 +309,19 @@ final class ServerNews {
                     // Where its WAL ends is to be seen after that.
                     d.seen = d.seen.withoutPosition();
                 });
-            case ServerWork.Initialize _ -> {
+            case ServerWork.Initialize _, ServerWork.TakeRestored _, ServerWork.Rewind _, ServerWork.DeleteData _ ->
                 changedOnDisk(turn);
-                turn.acknowledging = turn.acknowledging.countsNobody();
-            }
-            case ServerWork.TakeRestored _ -> {
-                changedOnDisk(turn);
-                turn.acknowledging = turn.acknowledging.countsNobody();
-                turn.repair = Repair.none(turn.now);
-            }
             case ServerWork.Clone _ -> {
                 turn.server = turn.server.with(d -> d.leftover = true);
-                turn.repair = turn.repair
-                        .onlyAClone(false)
-                        .unfitted()
-                        .with(turn.repair.stall().afterClone());
-                changedOnDisk(turn);
-            }
-            case ServerWork.Rewind _ -> {
-                turn.repair = turn.repair
-                        .fitted(new Fit.CanStream())
-                        .with(turn.repair.stall().rewound());
                 changedOnDisk(turn);
             }
             case ServerWork.Converge _ -> converged(turn);
             case ServerWork.DiscardReplaced _ -> turn.server = turn.server.with(d -> d.leftover = false);
-            case ServerWork.DeleteData _ -> changedOnDisk(turn);
-            case ServerWork.Reconfigure _ -> {
+            case ServerWork.Reconfigure _ ->
                 turn.server = turn.server.with(d -> {
                     d.converged = false;
                     d.restoring = false;
                 });
-                if (turn.server.mayWrite()) {
-                    // What failed may be what is declared otherwise now.
-                    turn.repair = Repair.none(turn.now);
-                }
-            }
             // What pg_control says has changed.
             case ServerWork.Checkpoint _ -> turn.server = turn.server.with(d -> d.directory = Optional.empty());
             case ServerWork.Count _,
@@ -437,9 +345,6 @@ final class ServerNews {
             d.following = Optional.of(leader.after(CatchUp.NONE));
             d.restoring = leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE;
         });
-        if (leader.epoch().isEmpty()) {
-            turn.acknowledging = turn.acknowledging.countsNobody();
-        }
     }
 
     /** Whatever was known of the disk is not true any more. */
@@ -454,7 +359,6 @@ final class ServerNews {
     }
 
     private static void cameUp(Turn turn) {
-        turn.repair = turn.repair.unfitted().with(turn.repair.stall().started());
         turn.server = turn.server.with(d -> d.sinceNanos = turn.now);
     }
 
@@ -472,101 +376,37 @@ final class ServerNews {
                 Optional.empty());
     }
 
-    /** @param undecided whether only the time was over */
-    private static void failed(Turn turn, ServerWork work, String why, boolean undecided) {
-        var reason = describe(work) + " failed: " + why;
+    static void failed(Turn turn, ServerWork work, String reason) {
         switch (work) {
             // What could not be stopped, or perhaps has started, is killed.
             case ServerWork.Stop _ -> turn.server = turn.server.with(d -> d.doomed = d.presence == Presence.UP);
-            case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ -> {
+            case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ ->
                 turn.server = turn.server.with(d -> d.doomed = true);
-                fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-                if (doesNotStart(turn)) {
-                    turn.repair =
-                            turn.repair.unfitted().with(turn.repair.stall().restarted());
-                }
-            }
-            case ServerWork.Rewind _ -> {
-                changedOnDisk(turn);
-                if (undecided || !isStillFollowed(turn, work)) {
-                    turn.repair = turn.repair.unfitted();
-                    fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-                } else {
-                    turn.repair = turn.repair.onlyAClone(true);
-                    fail(turn, reason, Turn.LONGEST_BACKOFF);
-                }
-            }
-            case ServerWork.Clone _ -> {
-                changedOnDisk(turn);
-                turn.repair = turn.repair.with(turn.repair.stall().afterFailedClone());
-                if (turn.repair.fit().isEmpty()) {
-                    // Nothing speaks against what is there but that it has ended too often: perhaps it does not now.
-                    turn.repair = turn.repair.onlyAClone(false);
-                }
-                fail(turn, reason, Turn.LONGEST_BACKOFF);
-            }
-            case ServerWork.Initialize _, ServerWork.DeleteData _, ServerWork.TakeRestored _ -> {
-                changedOnDisk(turn);
-                fail(turn, reason, Turn.LONGEST_BACKOFF);
-            }
+            case ServerWork.Rewind _,
+                    ServerWork.Clone _,
+                    ServerWork.Initialize _,
+                    ServerWork.DeleteData _,
+                    ServerWork.TakeRestored _ -> changedOnDisk(turn);
             case ServerWork.Converge _ -> {
-                if (turn.server.mayWrite()) {
-                    fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-                } else {
+                if (!turn.server.mayWrite()) {
                     // Without slots others come to it later, should it lead: no reason to hold anything else up.
                     converged(turn);
                 }
             }
-            case ServerWork.Follow _, ServerWork.Detach _ -> {
-                // It may take effect yet: then it streams no more from whom it did.
+            // It may take effect yet: then it streams no more from whom it did.
+            case ServerWork.Follow _, ServerWork.Detach _ ->
                 turn.server = turn.server.with(d -> d.following = Optional.empty());
-                fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-            }
-            case ServerWork.Promote _ -> {
-                // It may take effect yet.
-                turn.server = turn.server.with(d -> d.converged = false);
-                fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-            }
-            // One that ran out of time has had its pause, and writes and slots wait for the next.
-            case ServerWork.Count _ -> fail(turn, reason, undecided ? COUNT_AGAIN : Turn.LONGEST_FOR_CHEAP);
-            case ServerWork.DiscardReplaced _ -> fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-            case ServerWork.Reconfigure _ -> {
-                turn.duty = turn.duty.withReconfigure(true);
-                fail(turn, reason, Turn.LONGEST_FOR_CHEAP);
-            }
+            // It may take effect yet.
+            case ServerWork.Promote _ -> turn.server = turn.server.with(d -> d.converged = false);
             // These cannot be decided otherwise; the next look says more.
             case ServerWork.Adopt _ -> adopted(turn, true);
             case ServerWork.Inspect _ -> inspected(turn, new DataDirectory.Unusable(reason));
-            case ServerWork.CheckFit _ -> fitted(turn, work, new Fit.Unknown(why));
             case ServerWork.FindEndOfWal _ -> turn.server = turn.server.with(d -> d.endSought = true);
-            case ServerWork.Checkpoint _ -> {}
+            case ServerWork.Count _,
+                    ServerWork.DiscardReplaced _,
+                    ServerWork.Reconfigure _,
+                    ServerWork.CheckFit _,
+                    ServerWork.Checkpoint _ -> {}
         }
-    }
-
-    /** Starts of a standby that keep failing, with free disk space, count like a restart that did not help. */
-    private static boolean doesNotStart(Turn turn) {
-        return turn.repair.failures() % FAILED_STARTS == 0
-                && !turn.isToLead()
-                && Shortages.of(turn.server.seen()).isEmpty();
-    }
-
-    /** Whether it was a rewind to whom it is to follow now. */
-    private static boolean isStillFollowed(Turn turn, ServerWork rewind) {
-        return turn.pledge
-                .assignment()
-                .flatMap(AgentDecider::followed)
-                .filter(leader -> rewind.equals(new ServerWork.Rewind(leader)))
-                .isPresent();
-    }
-
-    private static void fail(Turn turn, String reason, Duration longest) {
-        turn.repair = turn.repair.failed(reason, turn.afterBackoff(turn.repair.failures() + 1, longest));
-    }
-
-    private static String describe(ServerWork work) {
-        return work.getClass()
-                .getSimpleName()
-                .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
-                .toLowerCase(java.util.Locale.ROOT);
     }
 }

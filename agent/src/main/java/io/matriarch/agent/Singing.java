@@ -138,6 +138,19 @@ final class Singing {
         turn.canary = turn.canary.vouching(count.epoch(), until).acknowledged(count.epoch());
     }
 
+    /** All members have acknowledged a failsafe request, which extends the write deadline as a synchronous commit does. */
+    static void failsafeConfirmed(Turn turn, Epoch epoch, long untilNanos) {
+        turn.canary = turn.canary.vouching(epoch, untilNanos);
+    }
+
+    static void failsafeWithdrawn(Turn turn) {
+        turn.canary = turn.canary.vouchedForNoMore();
+    }
+
+    static void leadershipEnded(Turn turn) {
+        turn.canary = Canary.silent(turn.now);
+    }
+
     private static boolean waitsForNoStandby(Turn turn) {
         return goal(turn)
                 .filter(goal -> goal.quorum().isEmpty() || turn.acknowledging.counts(goal.epoch(), StandbySet.NONE))

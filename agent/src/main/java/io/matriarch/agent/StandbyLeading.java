@@ -4,7 +4,6 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.spec.UpstreamSpec;
-import java.util.Optional;
 
 /**
  * The way to lead a standby cluster: hold the leader key, by which everybody knows whom to follow, and be a standby of the server outside.
@@ -35,15 +34,14 @@ final class StandbyLeading {
             return;
         }
         if (goal.mayInitialize() && hasDataOfItsOwn(turn)) {
-            turn.obstacle =
-                    Optional.of("the data directory is that of a primary, and a standby cluster is built from nothing");
+            turn.blockedBy("the data directory is that of a primary, and a standby cluster is built from nothing");
             return;
         }
         var held = LeaseKeeping.isHeldFor(turn, goal);
-        var refusal = turn.obstacle;
+        var refusal = turn.obstacle();
         Following.pursue(turn, goal.system(), true, upstream);
-        if (!held && turn.obstacle.isEmpty()) {
-            turn.obstacle = refusal;
+        if (!held && turn.obstacle().isEmpty()) {
+            refusal.ifPresent(turn::blockedBy);
         }
     }
 

@@ -18,7 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The working copy of an agent's state during one step, and the actions that the step has led to so far. */
+/**
+ * The working copy of an agent's state during one step, and the actions that the step has led to so far.
+ *
+ * <p>Every class may read the state. Each field is an immutable value that one class replaces: the one named in its comment, or this one
+ * where it is private. The others report events to that owner. {@code StateOwnershipTest} enforces it.
+ */
 final class Turn {
 
     /** If nothing else is due. */
@@ -27,40 +32,48 @@ final class Turn {
     /** One look may take so much longer than the one before. */
     private static final Duration A_LITTLE_LATE = Duration.ofMillis(10);
 
-    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
-    /** What costs little is not put off for minutes: the disk is free again, and nobody says so. */
-    static final Duration LONGEST_FOR_CHEAP = Duration.ofSeconds(20);
-
-    static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
-    private static final int MOST_DOUBLINGS = 9;
-
     final long now;
-    AgentConfig config;
-    Pledge pledge;
-    Pledge saved;
-    /** Never changed, only replaced. */
-    List<Long> channels;
 
+    /** Owned by {@link Orders}. */
+    AgentConfig config;
+    /** Owned by {@link Orders}. */
+    List<Long> channels;
+    /** Owned by {@link PersistentState}. */
+    Pledge pledge;
+    /** Owned by {@link LeaseKeeping}. */
     Holding holding;
+    /** Owned by {@link Acknowledgements}. */
     Acknowledging acknowledging;
+    /** Owned by {@link Singing}. */
     Canary canary;
+    /** Owned by {@link RpoGuard}. */
     ReplicationLag lag;
+    /** Owned by {@link PrimaryProbe}. */
     PrimaryProbe probe;
+    /** Owned by {@link Failsafe}. */
     Accord accord;
+    /** Owned by {@link ServerNews}. */
     ServerView server;
+    /** Owned by {@link ServerTasks}. */
     Duty duty;
+    /** Owned by {@link RepairProgress}. */
     Repair repair;
-    final List<Errand> errands;
+    /** Owned by {@link Errands}. */
+    List<Errand> errands;
+    /** Owned by {@link Archiving}. */
     Archive archive;
+    /** Owned by {@link Reporting}. */
     Watch watch;
-    Optional<String> obstacle;
-    /** Never changed, only replaced. */
+    /** Owned by {@link Reporting}. */
+    Pledge saved;
+    /** Owned by {@link Reporting}. */
     List<String> troubles;
-    /** Whether the server has to be looked at in this step, even if a look is under way. */
+    /** Whether the server has to be polled in this step, even if a poll is under way. Owned by {@link Reporting}. */
     boolean lookNow;
-    /** Whether this step began with what a look has shown. */
+    /** Whether this step began with the result of a poll. Owned by {@link Reporting}. */
     boolean seen;
 
+    private Optional<String> obstacle;
     private Optional<Long> deadline;
     private Optional<Long> guarded;
     private final boolean wrote;
@@ -87,7 +100,7 @@ final class Turn {
         server = state.server();
         duty = state.duty();
         repair = state.repair();
-        errands = new ArrayList<>(state.errands());
+        errands = state.errands();
         archive = state.archive();
         watch = state.watch();
         obstacle = state.obstacle();
@@ -237,16 +250,17 @@ final class Turn {
         return Duration.ofNanos(left);
     }
 
-    void opened(long channel) {
-        if (!channels.contains(channel)) {
-            var more = new ArrayList<>(channels);
-            more.add(channel);
-            channels = List.copyOf(more);
-        }
+    /** Why the assignment is not reached yet; it is part of the next report. */
+    Optional<String> obstacle() {
+        return obstacle;
     }
 
-    void closed(long channel) {
-        channels = List.copyOf(channels.stream().filter(open -> open != channel).toList());
+    void blockedBy(String reason) {
+        obstacle = Optional.of(reason);
+    }
+
+    void clearObstacle() {
+        obstacle = Optional.empty();
     }
 
     /** Whether {@code moment} has come. */
@@ -299,13 +313,6 @@ final class Turn {
     /** The moment so long from now. */
     long in(Duration delay) {
         return now + delay.toNanos();
-    }
-
-    /** When to try again what has failed {@code failures} times in a row: doubling from a second to {@code longest}, with jitter. */
-    long afterBackoff(int failures, Duration longest) {
-        var nominal =
-                Math.min(FIRST_BACKOFF.toNanos() << Math.clamp(failures - 1L, 0, MOST_DOUBLINGS), longest.toNanos());
-        return now + new SplittableRandom(chance()).nextLong(nominal / 2, nominal + 1);
     }
 
     /** A number that nobody has seen before. */
@@ -365,20 +372,9 @@ final class Turn {
             throw new IllegalStateException(work + " without a deadman");
         }
         var id = nextId();
-        duty = duty.begin(id, work);
-        if (work.startsProcess()) {
-            server = server.up(work.givesWrites(), now);
-        }
-        if (work.leadsElsewhere()) {
-            server = server.with(d -> d.detached = false);
-            acknowledging = acknowledging.unapplied();
-        }
-        if (!work.runsBeside()) {
-            server = server.with(d -> {
-                d.mayWrite |= work.givesWrites();
-                d.trustFrom = id;
-            });
-        }
+        ServerTasks.began(this, id, work);
+        ServerNews.began(this, id, work);
+        Acknowledgements.began(this, work);
         actions.add(new Action.Serve(id, work));
     }
 
@@ -403,16 +399,9 @@ final class Turn {
             return;
         }
         var id = nextId();
-        duty = duty.killing(id);
-        server = server.with(d -> d.trustFrom = id);
+        ServerTasks.killBegan(this, id);
+        ServerNews.killBegan(this, id);
         actFirst(new Action.Kill(id));
-    }
-
-    /** Observations that were ordered before this moment tell nothing about the server as it is now. */
-    void distrustOlder() {
-        var id = nextId();
-        server = server.with(d -> d.trustFrom = id);
-        lookNow = true;
     }
 
     /** A server that hangs cannot ship what is left of its WAL: it is not waited for as long as one that can. */
@@ -449,21 +438,5 @@ final class Turn {
 
     ServerSettings settings() {
         return ServerSettings.of(config);
-    }
-
-    /** Whether {@code assignment} leads somewhere else than the present one, so that what failed on the way there is forgotten. */
-    boolean isAnotherWay(Assignment assignment) {
-        return pledge.assignment()
-                .map(present -> !way(present).equals(way(assignment)))
-                .orElse(true);
-    }
-
-    private static List<Object> way(Assignment assignment) {
-        return switch (assignment) {
-            case Assignment.Lead goal -> List.of("lead", goal.epoch(), goal.upstream());
-            case Assignment.Follow goal -> List.of("follow", goal.epoch(), AgentDecider.serverOf(goal));
-            case Assignment.Detach goal -> List.of("detach", goal.epoch());
-            case Assignment.Rest goal -> List.of("rest", goal.epoch());
-        };
     }
 }

@@ -38,8 +38,8 @@ final class FailsafeMutants {
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
                                 "agent.Failsafe#confirmed",
-                                "agent.Canary#vouching",
-                                1,
+                                "agent.Singing#failsafeConfirmed",
+                                2,
                                 "simulator.mutant.LeaseHooks#aLeaseFromThen")),
                 mutant(
                         "promised-and-takes-the-key",

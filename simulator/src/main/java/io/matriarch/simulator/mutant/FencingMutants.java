@@ -101,7 +101,7 @@ final class FencingMutants {
                         "a restarted agent does not know of the lease, and never gives the key back",
                         kept("agent-killed-as-it-gives-way"),
                         Invariant.NO_OPERATION_STUCK,
-                        skipCall("agent.LeaseKeeping#acquired", "agent.Pledge#withLease")),
+                        skipCall("agent.PersistentState#copyLease", "agent.Pledge#withLease")),
                 mutant(
                         "margin-zero",
                         "authority lasts as long as the lease, which a clock that is a little slow outlives",

@@ -67,16 +67,19 @@ final class RepairMutants {
                                 .and(22, 23, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(29, 30, 0, new Fault.PostmasterKilled(Target.STANDBY)),
                         Invariant.NO_FLAPPING,
-                        callYields("agent.Following#stream", "agent.Repair#fit", EMPTY),
-                        callYields("agent.Following#stream", "agent.Repair#checks", NONE),
-                        callYields("agent.Following#stream", "agent.Repair#failures", NONE)),
+                        callYields("agent.RepairProgress#streams", "agent.Repair#fit", EMPTY),
+                        callYields("agent.RepairProgress#streams", "agent.Repair#checks", NONE),
+                        callYields("agent.RepairProgress#streams", "agent.Repair#failures", NONE)),
                 repair(
                         "fit-not-checked",
                         "a data directory of an old timeline counts as one that can stream",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
-                                "agent.ServerNews#workEnded", "agent.ServerNews#fitted", 2, HOOKS + "anythingFits")),
+                                "agent.ServerTasks#workEnded",
+                                "agent.RepairProgress#fitted",
+                                2,
+                                HOOKS + "anythingFits")),
                 repair(
                         "slots-not-made",
                         "nobody but the first primary gets the slots that standbys need",
@@ -131,8 +134,8 @@ final class RepairMutants {
                         drawn("wal-removed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
-                                "agent.ServerNews#workEnded",
-                                "agent.ServerNews#fitted",
+                                "agent.ServerTasks#workEnded",
+                                "agent.RepairProgress#fitted",
                                 2,
                                 HOOKS + "walIsNeverRemoved")),
                 stability(

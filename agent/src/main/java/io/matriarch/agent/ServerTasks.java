@@ -1,0 +1,132 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Tracks the work under way on the server ({@link AgentState.Duty}) and hands each result to the owners of the state that it changes. Work
+ * begins in {@link Turn#serve} and {@link Turn#kill}.
+ */
+final class ServerTasks {
+
+    private static final Duration KILL_RETRY = Duration.ofMillis(100);
+    private static final Duration KILL_AGAIN = Duration.ofMillis(50);
+
+    private ServerTasks() {}
+
+    static void began(Turn turn, long id, ServerWork work) {
+        turn.duty = turn.duty.begin(id, work);
+    }
+
+    static void killBegan(Turn turn, long id) {
+        turn.duty = turn.duty.killing(id);
+    }
+
+    static void progressed(Turn turn, long id, Progress progress) {
+        if (turn.duty.busy().filter(busy -> busy.id() == id).isPresent()) {
+            turn.duty = turn.duty.progress(progress);
+        }
+    }
+
+    /** The result of a comparison with the previous upstream is not waited for, and is ignored if it comes. */
+    static void abandonFitCheck(Turn turn) {
+        turn.duty = turn.duty.withoutQuestion();
+    }
+
+    static void requestReconfigure(Turn turn) {
+        turn.duty = turn.duty.withReconfigure(true);
+    }
+
+    /** @return whether that work was begun */
+    static boolean reconfigureIfRequested(Turn turn) {
+        if (!turn.duty.reconfigure()) {
+            return false;
+        }
+        turn.duty = turn.duty.withReconfigure(false);
+        turn.serve(new ServerWork.Reconfigure(turn.settings()));
+        return true;
+    }
+
+    static void ended(Turn turn, Input.Ended ended) {
+        if (turn.duty.kill().filter(id -> id == ended.id()).isPresent()) {
+            killEnded(turn, ended.result());
+            return;
+        }
+        turn.duty.workOf(ended.id()).ifPresent(work -> workEnded(turn, work, ended.result()));
+    }
+
+    private static void killEnded(Turn turn, WorkResult result) {
+        var done = result instanceof WorkResult.Plain(var outcome) && outcome instanceof Outcome.Done;
+        if (done && !turn.duty.isStarting()) {
+            turn.duty = turn.duty.killed(turn.now);
+            ServerNews.wentDown(turn);
+        } else {
+            turn.duty = turn.duty.killed(turn.in(done ? KILL_AGAIN : KILL_RETRY));
+            ServerNews.mayHaveSurvived(turn);
+        }
+    }
+
+    private static void workEnded(Turn turn, ServerWork work, WorkResult result) {
+        turn.duty = turn.duty.end(work);
+        if (work.startsProcess() && turn.duty.kill().isPresent()) {
+            // That kill may have run before there was a process, so its result proves nothing.
+            turn.duty = turn.duty.killed(turn.now);
+        }
+        if (!work.runsBeside()) {
+            ServerNews.distrustOlder(turn);
+        }
+        switch (result) {
+            case WorkResult.Plain(var outcome) -> conclude(turn, work, outcome);
+            case WorkResult.Adopted(var running) -> ServerNews.adopted(turn, running);
+            case WorkResult.Inspected(var directory) -> ServerNews.inspected(turn, directory);
+            case WorkResult.EndOfWal found -> ServerNews.endOfWalFound(turn, found);
+            case WorkResult.Fitted(var fit) -> RepairProgress.fitted(turn, work, fit);
+            case WorkResult.Counted counted -> {
+                if (work instanceof ServerWork.Count count) {
+                    Acknowledgements.countEnded(turn, count, counted);
+                }
+                conclude(turn, work, counted.outcome());
+            }
+        }
+    }
+
+    private static void conclude(Turn turn, ServerWork work, Outcome outcome) {
+        var failure = failure(outcome);
+        Errands.ended(turn, work, failure);
+        if (failure.isEmpty()) {
+            ServerNews.done(turn, work);
+            Acknowledgements.done(turn, work);
+            RepairProgress.done(turn, work);
+            return;
+        }
+        if (work instanceof ServerWork.Reconfigure) {
+            requestReconfigure(turn);
+        }
+        ServerNews.failed(turn, work, reason(work, failure.get()));
+        RepairProgress.failed(turn, work, failure.get(), outcome instanceof Outcome.TimedOut);
+    }
+
+    /** Why it was not done; empty when it was. */
+    static Optional<String> failure(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Done() -> Optional.empty();
+            case Outcome.Failed(var why) -> Optional.of(why);
+            case Outcome.TimedOut(var what) -> Optional.of("no end in time: " + what);
+        };
+    }
+
+    /** The failure with the name of the work, for reports. */
+    static String reason(ServerWork work, String why) {
+        return describe(work) + " failed: " + why;
+    }
+
+    private static String describe(ServerWork work) {
+        return work.getClass()
+                .getSimpleName()
+                .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+                .toLowerCase(Locale.ROOT);
+    }
+}
