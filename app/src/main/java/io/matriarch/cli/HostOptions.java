@@ -1,0 +1,75 @@
+package io.matriarch.cli;
+
+import io.matriarch.host.InventorySource;
+import io.matriarch.host.Options;
+import io.matriarch.inventory.InventoryError;
+import io.matriarch.inventory.InventoryParser;
+import io.matriarch.inventory.InventoryReading;
+import io.matriarch.runtime.Sleeper;
+import io.matriarch.runtime.Ticker;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that {@code doctor} and {@code prepare} share. */
+final class HostOptions {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // picocli looks at it
+    private boolean help;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The server's configuration (default: /etc/matriarch/matriarch.conf if it exists).")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--ssh-user",
+            paramLabel = "USER",
+            description = "Login with passwordless sudo on the hosts (default: ansible_user, or your user name).")
+    private @Nullable String user;
+
+    @Option(
+            names = "--ssh-key",
+            paramLabel = "FILE",
+            description = "Private key of that login (default: your keys in ~/.ssh and your ssh-agent).")
+    private @Nullable Path key;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private CommandSpec command;
+
+    Options options() {
+        if (key != null && !(Files.isRegularFile(key) && Files.isReadable(key))) {
+            throw CliFailure.usage("--ssh-key: cannot read " + key);
+        }
+        return new Options(
+                Optional.ofNullable(config), Optional.ofNullable(user), Optional.ofNullable(key), System.getenv());
+    }
+
+    Shell shell() {
+        var line = command.commandLine();
+        return new Shell(line.getOut(), line.getErr(), System.getenv(), Ticker.system(), Sleeper.system());
+    }
+
+    /** @throws CliFailure with every error of an invalid inventory */
+    static InventorySource inventory(Path file) {
+        var text = InventoryFile.read(file);
+        return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text))) {
+            case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);
+            case InventoryReading.Refused(var errors) ->
+                throw CliFailure.failed(errors.stream()
+                        .map(InventoryError::sentence)
+                        .collect(Collectors.joining("\n  ", "the inventory is invalid:\n  ", "")));
+        };
+    }
+}

@@ -1,0 +1,143 @@
+package io.matriarch.host;
+
+import static io.matriarch.host.Installation.ORCHESTRATOR;
+
+import io.matriarch.ssh.ShellSession.Connection;
+import io.matriarch.ssh.SshKeys;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code matriarch doctor}: checks the orchestrator, etcd and the hosts, and changes nothing. */
+public final class Doctor {
+
+    private final Installation installation;
+    private final Logins logins;
+    private final HostProbe probe;
+
+    private record Visit(List<Finding> findings, Optional<SurveyedHost> host) {}
+
+    Doctor(Installation installation, Options options, InstantSource clock) {
+        this.installation = installation;
+        logins = new Logins(installation.ssh(), options, Account.invoking(options.environment()));
+        probe = new HostProbe(installation.layout(), Optional.empty(), clock);
+    }
+
+    /** Checks the hosts of the clusters that the running server manages. */
+    public static List<Finding> check(Options options, InstantSource clock) throws IOException {
+        return run(options, List.of(), clock);
+    }
+
+    /** Checks the hosts of an inventory. */
+    public static List<Finding> check(Options options, InventorySource inventory, InstantSource clock)
+            throws IOException {
+        return run(options, List.of(inventory), clock);
+    }
+
+    private static List<Finding> run(Options options, List<InventorySource> inventory, InstantSource clock)
+            throws IOException {
+        var findings = new ArrayList<Finding>();
+        var loaded = Installation.load(options.config(), options.environment(), findings);
+        if (loaded.isEmpty()) {
+            return findings;
+        }
+        var installation = loaded.get();
+        var server = ServerProbe.of(installation.config().http());
+        findings.addAll(JournalProbe.check(installation));
+        findings.add(key(installation));
+        findings.addAll(server.findings());
+        var topology = inventory.isEmpty()
+                ? Topology.of(server.clusters())
+                : Topology.of(inventory.getFirst(), server.clusters());
+        if (inventory.isEmpty() && topology.hosts().isEmpty()) {
+            findings.add(Finding.warning(
+                    ORCHESTRATOR,
+                    "hosts",
+                    "no hosts were checked, since no cluster is known",
+                    "name an inventory: matriarch doctor INVENTORY"));
+        }
+        findings.addAll(new Doctor(installation, options, clock).etcdAndHosts(topology));
+        return findings;
+    }
+
+    private static Finding key(Installation installation) {
+        var ssh = installation.ssh();
+        return SshKeys.publicKey(ssh)
+                .map(key -> Finding.ok(ORCHESTRATOR, "ssh-key", key))
+                .orElse(
+                        Finding.error(
+                                ORCHESTRATOR,
+                                "ssh-key",
+                                "the SSH key %s is missing or cannot be decrypted".formatted(ssh.identityFile()),
+                                "run matriarch prepare INVENTORY to create one, or set matriarch.ssh.identity-file and .identity-passphrase"));
+    }
+
+    List<Finding> etcdAndHosts(Topology declared) throws IOException {
+        var etcd = installation.config().etcd();
+        var topology = etcd.endpoints().isEmpty() ? declared : declared.withoutEtcdHosts();
+        List<Visit> visits;
+        try (var trust = new HostKeyTrust(logins, false)) {
+            var jumpHost = topology.hosts().isEmpty() ? Optional.<Finding>empty() : trust.checkJumpHost();
+            visits = jumpHost.isPresent()
+                    ? List.of(new Visit(List.of(jumpHost.get()), Optional.empty()))
+                    : Parallel.map(topology.hosts(), host -> visit(host, trust));
+        }
+        var surveyed = visits.stream().flatMap(visit -> visit.host().stream()).toList();
+        var findings = new ArrayList<>(new EtcdSurvey(etcd, topology).findings(surveyed));
+        for (var visit : visits) {
+            findings.addAll(visit.findings());
+            visit.host().ifPresent(host -> findings.addAll(HostReport.of(installation.layout(), host, surveyed)));
+        }
+        return findings;
+    }
+
+    /** Logs in as the server does. Where that fails, an administrator's login still gives the rest of the report. */
+    private Visit visit(HostSpec host, HostKeyTrust trust) {
+        var findings = new ArrayList<Finding>();
+        var own = host.runsPostgres() ? Optional.of(logins.asOrchestrator(host)) : Optional.<Connection>empty();
+        if (own.orElse(null) instanceof Connection.Opened(var session)) {
+            try (session) {
+                findings.add(Finding.ok(host.name(), "ssh", "host key known; the orchestrator can log in"));
+                return new Visit(findings, probe.survey(host, session, findings));
+            }
+        }
+        var untrusted = trust.check(host);
+        var surveyed = Optional.<SurveyedHost>empty();
+        if (untrusted.isPresent()) {
+            findings.add(untrusted.get());
+        } else {
+            own.ifPresent(failed -> findings.add(loginFailure(host, failed)));
+            var admin = trust.logins().asRoot(host, Logins.PROBE_TIMEOUT);
+            logins.adminFailure(host, admin).map(Finding::atMostWarning).ifPresent(findings::add);
+            if (admin instanceof Connection.Opened(var session)) {
+                try (session) {
+                    surveyed = probe.survey(host, session, findings);
+                }
+            }
+        }
+        // The orchestrator never logs in to a host that runs only etcd.
+        return new Visit(
+                host.runsPostgres()
+                        ? findings
+                        : findings.stream().map(Finding::atMostWarning).toList(),
+                surveyed);
+    }
+
+    private Finding loginFailure(HostSpec host, Connection failed) {
+        var why = switch (failed) {
+            case Connection.Refused(var reason) -> reason;
+            case Connection.Unreachable(var reason) -> reason;
+            case Connection.Opened _ -> throw new IllegalArgumentException("the login has succeeded");
+        };
+        return Finding.error(
+                host.name(),
+                "ssh",
+                "the orchestrator cannot log in: " + why,
+                "run matriarch prepare INVENTORY, or add its public key to ~%s/.ssh/authorized_keys and the host key to %s"
+                        .formatted(
+                                logins.orchestrator().user(),
+                                logins.orchestrator().knownHostsFile()));
+    }
+}

@@ -1,0 +1,141 @@
+package io.matriarch.host;
+
+import io.matriarch.host.HostSpec.EtcdPorts;
+import io.matriarch.ssh.AgentUnit.RootFile;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Plans the inventory's etcd group. A new cluster is bootstrapped only where no member has any trace of an etcd: new members beside
+ * existing ones could form a second cluster. An existing configuration file is never rewritten.
+ *
+ * @param members every host of the group
+ * @param surveyed the hosts that could be surveyed, members or not
+ * @param answering the addresses of the members whose client port answers
+ */
+record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<String> answering) {
+
+    static final String UNIT = "matriarch-etcd.service";
+    static final String UNIT_FILE = "/etc/systemd/system/" + UNIT;
+    static final String CONFIG_FILE = "/etc/default/matriarch-etcd";
+    static final String DATA_DIRECTORY = "/var/lib/matriarch-etcd";
+
+    static boolean hasAnyEtcd(HostFacts facts) {
+        return isConfigured(facts) || facts.has("etcd", "data") || facts.has("etcd", "other");
+    }
+
+    private static boolean isConfigured(HostFacts facts) {
+        return facts.has("etcd", "initial-cluster");
+    }
+
+    Plan plan(SurveyedHost host) {
+        var facts = host.facts();
+        if (host.spec().etcd().isEmpty()) {
+            return Plan.NOTHING;
+        }
+        if (isConfigured(facts)) {
+            return isBootstrapped() || facts.answer("etcd", "initial-cluster").equals(Optional.of(initialCluster()))
+                    ? run(host, Plan.NOTHING)
+                    : refuse(
+                            host,
+                            CONFIG_FILE + " names other members than the inventory, and etcd has not run yet",
+                            "delete that file on every member, and run prepare again");
+        }
+        if (answering.contains(host.name())) {
+            return Plan.NOTHING;
+        }
+        if (hasAnyEtcd(facts)) {
+            return refuse(
+                    host,
+                    "the host has an etcd (%s) that does not answer at %s; it is left alone"
+                            .formatted(facts.answer("etcd", "other").orElse(DATA_DIRECTORY), clientUrl(host.spec())),
+                    "start it and make it listen there, or remove it with its data and configuration if it is unused");
+        }
+        if (isBootstrapped()) {
+            return refuse(
+                    host,
+                    "the host has no etcd, but other hosts of the group etcd have one",
+                    "add it with etcdctl member add, as \"Adding or replacing an etcd member\" in docs/hosts.md describes");
+        }
+        return run(
+                host, Plan.of(new Step.WriteFile(new RootFile(CONFIG_FILE, "644", configuration(host.spec())), true)));
+    }
+
+    /** Configuration files of {@code prepare} alone do not count: an interrupted run leaves those. */
+    private boolean isBootstrapped() {
+        return !answering.isEmpty()
+                || surveyed.stream()
+                        .filter(host -> host.spec().etcd().isPresent())
+                        .map(SurveyedHost::facts)
+                        .anyMatch(facts -> facts.has("etcd", "data") || (!isConfigured(facts) && hasAnyEtcd(facts)));
+    }
+
+    private static Plan run(SurveyedHost host, Plan configuration) {
+        var facts = host.facts();
+        if (!facts.hasSystemd()) {
+            return refuse(host, "the host does not run systemd", "set etcd up by hand, as docs/hosts.md describes");
+        }
+        var plan = configuration;
+        if (!facts.has("etcd", "package")) {
+            plan = plan.and(
+                    Plan.of(new Step.InstallPackages(List.of("etcd-server", "etcd-client"), List.of("etcd.service"))));
+        }
+        if (!facts.has("checksum", UNIT_FILE)) {
+            plan = plan.and(Plan.of(new Step.WriteFile(new RootFile(UNIT_FILE, "644", Resources.ETCD_UNIT), true)));
+        }
+        var runs = facts.isEnabled(UNIT) && facts.isInState(UNIT, "active", "activating");
+        return runs ? plan : plan.and(Plan.of(new Step.StartUnit(UNIT)));
+    }
+
+    private static Plan refuse(SurveyedHost host, String message, String remedy) {
+        return Plan.of(Finding.error(host.name(), "etcd", message, remedy));
+    }
+
+    private String configuration(HostSpec member) {
+        return """
+                # Written once by matriarch prepare, which does not change it afterwards.
+                ETCD_NAME=%s
+                ETCD_DATA_DIR=%s
+                ETCD_LISTEN_CLIENT_URLS=%s
+                ETCD_ADVERTISE_CLIENT_URLS=%s
+                ETCD_LISTEN_PEER_URLS=%s
+                ETCD_INITIAL_ADVERTISE_PEER_URLS=%s
+                ETCD_INITIAL_CLUSTER=%s
+                ETCD_INITIAL_CLUSTER_STATE=new
+                ETCD_INITIAL_CLUSTER_TOKEN=matriarch
+                ETCD_AUTO_COMPACTION_MODE=periodic
+                ETCD_AUTO_COMPACTION_RETENTION=1h
+                """.formatted(
+                        name(member),
+                        DATA_DIRECTORY,
+                        clientUrl(member),
+                        clientUrl(member),
+                        peerUrl(member),
+                        peerUrl(member),
+                        initialCluster());
+    }
+
+    private String initialCluster() {
+        return members.stream()
+                .map(member -> name(member) + "=" + peerUrl(member))
+                .collect(Collectors.joining(","));
+    }
+
+    private static String name(HostSpec member) {
+        return "etcd-" + member.name().replace(':', '-');
+    }
+
+    static String clientUrl(HostSpec member) {
+        return url(member, member.etcd().map(EtcdPorts::client).orElseThrow());
+    }
+
+    private static String peerUrl(HostSpec member) {
+        return url(member, member.etcd().map(EtcdPorts::peer).orElseThrow());
+    }
+
+    private static String url(HostSpec member, int port) {
+        return "http://%s:%d".formatted(member.address().inUrl(), port);
+    }
+}

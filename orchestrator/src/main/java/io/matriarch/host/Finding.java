@@ -1,0 +1,41 @@
+package io.matriarch.host;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of one check.
+ *
+ * @param subject {@code orchestrator}, {@code etcd}, a host's address or a cluster's name
+ * @param check a stable name, such as {@code ports}
+ * @param remedy present for every warning and error
+ */
+public record Finding(Severity severity, String subject, String check, String message, Optional<String> remedy) {
+
+    /** An error keeps a cluster from working as declared; a warning does not. */
+    public enum Severity {
+        OK,
+        WARNING,
+        ERROR
+    }
+
+    static Finding ok(String subject, String check, String message) {
+        return new Finding(Severity.OK, subject, check, message, Optional.empty());
+    }
+
+    static Finding warning(String subject, String check, String message, String remedy) {
+        return new Finding(Severity.WARNING, subject, check, message, Optional.of(remedy));
+    }
+
+    static Finding error(String subject, String check, String message, String remedy) {
+        return new Finding(Severity.ERROR, subject, check, message, Optional.of(remedy));
+    }
+
+    public static boolean anyError(List<Finding> findings) {
+        return findings.stream().anyMatch(finding -> finding.severity() == Severity.ERROR);
+    }
+
+    Finding atMostWarning() {
+        return severity == Severity.ERROR ? new Finding(Severity.WARNING, subject, check, message, remedy) : this;
+    }
+}

@@ -1,0 +1,201 @@
+package io.matriarch.host;
+
+import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.ssh.AgentUnit.RootFile;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Plans what a host lacks to run its PostgreSQL instances.
+ *
+ * @param all every surveyed host: the members of a cluster need the same PostgreSQL version
+ */
+record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
+
+    /** For a host that already accepts the orchestrator's login, or where the key is not known. */
+    Plan plan(SurveyedHost host) {
+        return plan(host, Plan.NOTHING);
+    }
+
+    /** @param publicKey the orchestrator's */
+    Plan plan(SurveyedHost host, String publicKey) {
+        return plan(
+                host,
+                host.facts().has("key", publicKey)
+                        ? Plan.NOTHING
+                        : Plan.of(new Step.AuthorizeKey(layout.user(), publicKey)));
+    }
+
+    private Plan plan(SurveyedHost host, Plan key) {
+        if (!host.spec().runsPostgres()) {
+            return Plan.NOTHING;
+        }
+        var account = host.facts().hasAccount() ? Plan.NOTHING : Plan.of(new Step.CreateAccount(layout.user()));
+        return host.spec().instances().stream()
+                .flatMap(instance -> Stream.of(
+                        postgres(host, instance),
+                        sidecars(host.facts(), instance),
+                        virtualIp(host.facts(), instance),
+                        unit(host, instance)))
+                .reduce(account.and(key).and(directories(host)), Plan::and);
+    }
+
+    /** The version of the cluster's data; else the declared one; else the newest on any of its hosts. */
+    Optional<Integer> version(Instance instance) {
+        var cluster = instance.id().cluster();
+        return hostsOf(cluster)
+                .flatMap(host -> host.spec().instances().stream()
+                        .filter(member -> member.id().cluster().equals(cluster))
+                        .flatMap(member -> host.facts().answer("data-version", layout.home(member)).stream()))
+                .filter(text -> text.matches("\\d{2}"))
+                .map(Integer::valueOf)
+                .findFirst()
+                .or(() -> instance.settings().majorVersion())
+                .or(() -> hostsOf(cluster)
+                        .flatMap(host -> host.facts().postgresVersions().stream())
+                        .max(Comparator.naturalOrder()));
+    }
+
+    private Stream<SurveyedHost> hostsOf(ClusterName cluster) {
+        return all.stream()
+                .filter(host -> host.spec().instances().stream()
+                        .anyMatch(instance -> instance.id().cluster().equals(cluster)));
+    }
+
+    private Plan postgres(SurveyedHost host, Instance instance) {
+        var version = version(instance);
+        if (version.filter(host.facts().postgresVersions()::contains).isPresent()) {
+            return Plan.NOTHING;
+        }
+        if (layout.binDirectory().isEmpty()) {
+            return install(version.map(major -> "postgresql-" + major).orElse("postgresql"));
+        }
+        var directory = layout.binDirectory().get();
+        var debian = directory.replaceFirst("^/usr/lib/postgresql/(\\d{2})/bin$", "$1");
+        if (!debian.equals(directory)
+                && version.map(String::valueOf).orElse(debian).equals(debian)) {
+            return install("postgresql-" + debian);
+        }
+        return Plan.of(Finding.error(
+                host.name(),
+                "packages",
+                "%s has no programs of PostgreSQL%s"
+                        .formatted(directory, version.map(major -> " " + major).orElse("")),
+                "install them there, or correct matriarch.postgres.bin-directory"));
+    }
+
+    private static Plan sidecars(HostFacts facts, Instance instance) {
+        return Stream.of(Sidecar.values())
+                .filter(sidecar -> sidecar.isUsedBy(instance.settings().around()))
+                .filter(sidecar -> !facts.has("program", sidecar.program))
+                .map(sidecar -> Plan.of(new Step.InstallPackages(
+                        List.of(sidecar.debianPackage),
+                        sidecar.distributionUnit().stream().toList())))
+                .reduce(Plan.NOTHING, Plan::and);
+    }
+
+    /** Parents come first: only an empty directory is given to the user. */
+    private Plan directories(SurveyedHost host) {
+        var plan = host.spec().instances().stream()
+                .flatMap(instance -> layout.directories(instance).stream().map(path -> directory(host, instance, path)))
+                .reduce(Plan.NOTHING, Plan::and);
+        return new Plan(
+                plan.steps().stream()
+                        .sorted(Comparator.comparing(step -> step.arguments().getLast()))
+                        .toList(),
+                plan.findings());
+    }
+
+    private Plan directory(SurveyedHost host, Instance instance, String path) {
+        var facts = host.facts();
+        var occupied = facts.has("exists", path) && !facts.has("empty", path);
+        if (occupied && instance.settings().value(NamedSetting.DATA).equals(Optional.of(path))) {
+            // An instance that has data keeps its directory, wherever that is.
+            return facts.has("data-version", layout.home(instance)) || facts.has("deployed", layout.home(instance))
+                    ? Plan.NOTHING
+                    : Plan.of(Finding.warning(
+                            host.name(),
+                            "directories",
+                            "pg_data %s is not empty and is left alone; %s would use %s/data"
+                                    .formatted(path, instance.id().value(), layout.home(instance)),
+                            "set pg_data to an empty or new directory"));
+        }
+        if (facts.has("writable", path)) {
+            return Plan.NOTHING;
+        }
+        if (occupied) {
+            return Plan.of(Finding.error(
+                    host.name(),
+                    "directories",
+                    "%s is not empty and %s cannot write to it".formatted(path, layout.user()),
+                    "choose another directory, or change its owner if its contents belong to this instance"));
+        }
+        // A new base directory goes to the user, so that instances added later need no root.
+        var newBase = path.equals(layout.home(instance)) && !facts.has("exists", layout.baseDirectory());
+        return Plan.of(new Step.CreateDirectory(layout.user(), newBase ? layout.baseDirectory() : path));
+    }
+
+    private Plan virtualIp(HostFacts facts, Instance instance) {
+        return instance.settings()
+                .around()
+                .virtualAddress()
+                .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
+                .filter(rule -> !facts.has("sudo", rule.example()))
+                .map(rule -> sudo(facts).and(Plan.of(new Step.WriteFile(rule.file(), true))))
+                .orElse(Plan.NOTHING);
+    }
+
+    private Plan unit(SurveyedHost host, Instance instance) {
+        var facts = host.facts();
+        if (!facts.hasSystemd()) {
+            return Plan.of(Finding.warning(
+                    host.name(),
+                    "unit",
+                    "the host does not run systemd, so no agent starts at boot",
+                    "keep the orchestrator running: it starts the agent when the host is back"));
+        }
+        var unit = layout.unit(instance);
+        var files = unit.files().stream()
+                .filter(file -> isOutdated(facts, file, startCommand(unit.name())))
+                .map(file -> Plan.of(new Step.WriteFile(file, false)))
+                .reduce(sudo(facts), Plan::and);
+        return facts.isEnabled(unit.name()) ? files : files.and(Plan.of(new Step.EnableUnit(unit.name())));
+    }
+
+    static String startCommand(String unit) {
+        return "/usr/bin/systemctl start " + unit;
+    }
+
+    /** Only root can read a sudo rule; for others, sudo's answer counts. */
+    private static boolean isOutdated(HostFacts facts, RootFile file, String allowedCommand) {
+        var checksum = facts.answer("checksum", file.path()).orElse("");
+        return checksum.equals("unreadable")
+                ? !facts.has("sudo", allowedCommand)
+                : !checksum.equals(sha256(file.text()));
+    }
+
+    private static Plan sudo(HostFacts facts) {
+        return facts.has("program", "sudo") ? Plan.NOTHING : install("sudo");
+    }
+
+    private static Plan install(String debianPackage) {
+        return Plan.of(new Step.InstallPackages(List.of(debianPackage), List.of()));
+    }
+
+    static String sha256(String text) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException required) {
+            throw new IllegalStateException(required);
+        }
+    }
+}

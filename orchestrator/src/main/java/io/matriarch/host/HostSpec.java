@@ -1,0 +1,76 @@
+package io.matriarch.host;
+
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A host and what is declared to run on it.
+ *
+ * @param etcd present for a host of the inventory's group {@code etcd}
+ */
+record HostSpec(NodeAddress address, SshOptions ssh, List<Instance> instances, Optional<EtcdPorts> etcd) {
+
+    HostSpec {
+        instances = List.copyOf(instances);
+    }
+
+    /** The inventory's {@code ansible_user}, {@code ansible_host} and {@code ansible_port}. */
+    record SshOptions(Optional<String> user, Optional<String> host, Optional<Integer> port) {
+
+        static final SshOptions NONE = new SshOptions(Optional.empty(), Optional.empty(), Optional.empty());
+
+        static SshOptions of(ClusterSettings settings) {
+            return new SshOptions(
+                    settings.value(NamedSetting.SSH_USER),
+                    settings.value(NamedSetting.SSH_HOST),
+                    settings.value(NamedSetting.SSH_PORT));
+        }
+    }
+
+    record EtcdPorts(int client, int peer) {}
+
+    /** @param settings of its cluster, with the instance's own applied */
+    record Instance(InstanceId id, ClusterSettings settings) {
+
+        /** The ports that it listens on, with the inventory key of each. */
+        SortedMap<Integer, String> ports() {
+            var ports = new TreeMap<Integer, String>();
+            var sidecars = settings.around();
+            ports.put(settings.port(), "pg_port");
+            ports.put(settings.restPort(), "patroni_port");
+            sidecars.pooler().ifPresent(pooler -> {
+                ports.put(pooler.port(), "pgbouncer_port");
+                ports.put(pooler.leaderPort(), "pgbouncer_port");
+                sidecars.metrics()
+                        .flatMap(MetricsSpec::poolerPort)
+                        .ifPresent(port -> ports.put(port, "pgbouncer_exporter_port"));
+            });
+            sidecars.metrics()
+                    .flatMap(MetricsSpec::postgresPort)
+                    .ifPresent(port -> ports.put(port, "pg_exporter_port"));
+            ports.put(sidecars.logsPort(), "promtail_port");
+            sidecars.balancer().ifPresent(balancer -> {
+                ports.put(balancer.statsPort(), "haproxy_exporter_port");
+                sidecars.services().stream()
+                        .filter(service -> service.address().isEmpty())
+                        .forEach(service -> ports.put(service.port(), "pg_services"));
+            });
+            return ports;
+        }
+    }
+
+    String name() {
+        return address.value();
+    }
+
+    boolean runsPostgres() {
+        return !instances.isEmpty();
+    }
+}

@@ -1,0 +1,69 @@
+package io.matriarch.host;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.http.wire.WireJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+
+/** Single HTTP requests to one server, each with a timeout. */
+record HttpCall(String baseUrl, Optional<String> authorization, Optional<SSLSocketFactory> tls) {
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    private static final int READ_TIMEOUT_MILLIS = 10_000;
+
+    record Response(int status, String body) {
+
+        JsonNode json() throws IOException {
+            return WireJson.lenient().readTree(body);
+        }
+    }
+
+    Response get(String path) throws IOException {
+        return response(open(path));
+    }
+
+    Response post(String path, Object json) throws IOException {
+        var connection = open(path);
+        connection.setDoOutput(true);
+        connection.setRequestProperty("Content-Type", "application/json");
+        try (var out = connection.getOutputStream()) {
+            out.write(WireJson.lenient().writeValueAsBytes(json));
+        }
+        return response(connection);
+    }
+
+    private HttpURLConnection open(String path) throws IOException {
+        var connection = (HttpURLConnection)
+                URI.create(baseUrl.replaceFirst("/$", "") + path).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+        connection.setReadTimeout(READ_TIMEOUT_MILLIS);
+        connection.setInstanceFollowRedirects(false);
+        connection.setRequestProperty("Accept", "*/*");
+        authorization.ifPresent(value -> connection.setRequestProperty("Authorization", value));
+        if (connection instanceof HttpsURLConnection encrypted) {
+            tls.ifPresent(encrypted::setSSLSocketFactory);
+        }
+        return connection;
+    }
+
+    private static Response response(HttpURLConnection connection) throws IOException {
+        var status = connection.getResponseCode();
+        var stream = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
+        try (var body = stream == null ? InputStream.nullInputStream() : stream) {
+            return new Response(status, new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    /** The authorization is a secret. */
+    @Override
+    public String toString() {
+        return baseUrl;
+    }
+}

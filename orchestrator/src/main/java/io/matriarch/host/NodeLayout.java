@@ -1,0 +1,56 @@
+package io.matriarch.host;
+
+import io.matriarch.config.MatriarchConfig;
+import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.ssh.AgentUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the orchestrator expects on every database host.
+ *
+ * @param user runs PostgreSQL and the agent
+ * @param architecture of the Java runtime that the orchestrator ships, as {@code uname -m} names it
+ */
+record NodeLayout(
+        String user,
+        String baseDirectory,
+        Optional<String> binDirectory,
+        Optional<String> javaHome,
+        String architecture) {
+
+    /** @param javaArchitecture the system property {@code os.arch} */
+    static NodeLayout of(MatriarchConfig config, String javaArchitecture) {
+        return new NodeLayout(
+                config.ssh().user(),
+                config.node().baseDirectory(),
+                config.postgres().binDirectory(),
+                config.node().javaHome(),
+                javaArchitecture.equals("amd64") ? "x86_64" : javaArchitecture);
+    }
+
+    String home(Instance instance) {
+        return baseDirectory + "/" + instance.id().value();
+    }
+
+    AgentUnit unit(Instance instance) {
+        return new AgentUnit(user, baseDirectory, instance.id());
+    }
+
+    /** Every directory that the instance writes to. */
+    List<String> directories(Instance instance) {
+        var settings = instance.settings();
+        return Stream.of(
+                        Optional.of(home(instance)),
+                        settings.value(NamedSetting.DATA),
+                        settings.value(NamedSetting.WAL),
+                        settings.around()
+                                .backups()
+                                .filter(backups -> backups.s3().isEmpty())
+                                .flatMap(backups -> backups.directory()))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+}

@@ -1,0 +1,277 @@
+package io.matriarch.host;
+
+import static io.matriarch.host.Installation.ORCHESTRATOR;
+
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.runtime.Sleeper;
+import io.matriarch.ssh.ShellSession;
+import io.matriarch.ssh.ShellSession.Connection;
+import io.matriarch.ssh.ShellSession.Outcome;
+import io.matriarch.ssh.SshKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** {@code matriarch prepare}: checks all hosts, changes them only if none has an error, and checks them again. */
+public final class Prepare {
+
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration ETCD_START_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Request request;
+    private final Installation installation;
+    private final Topology topology;
+    private final HostKeyTrust trust;
+    private final List<Finding> findings = Collections.synchronizedList(new ArrayList<>());
+
+    /** @param progress takes whole lines, from several threads */
+    public record Request(
+            Options options,
+            InventorySource inventory,
+            boolean dryRun,
+            boolean acceptNewHostKeys,
+            Consumer<String> progress,
+            InstantSource clock,
+            Sleeper sleeper) {}
+
+    /** @param steps how many were planned */
+    public record Result(Stage stage, int steps, List<Finding> findings) {}
+
+    /** How far it has come. */
+    public enum Stage {
+        /** A check has failed, and nothing was changed. */
+        REFUSED,
+        /** The end of a dry run. */
+        PLANNED,
+        /** A step has failed. */
+        INCOMPLETE,
+        /** All steps are done; the findings are those of the final check. */
+        APPLIED
+    }
+
+    /** Text to append to one of the orchestrator's own files. */
+    private record LocalStep(String description, Path file, Secret text) {}
+
+    private Prepare(Request request, Installation installation, HostKeyTrust trust) {
+        this.request = request;
+        this.installation = installation;
+        this.trust = trust;
+        var declared = Topology.of(request.inventory(), Map.of());
+        topology = installation.config().etcd().endpoints().isEmpty() ? declared : declared.withoutEtcdHosts();
+    }
+
+    public static Result run(Request request) throws IOException, InterruptedException {
+        var options = request.options();
+        var findings = new ArrayList<Finding>();
+        var installation = Installation.load(options.config(), options.environment(), findings);
+        if (installation.isEmpty()) {
+            return new Result(Stage.REFUSED, 0, findings);
+        }
+        var logins = new Logins(installation.get().ssh(), options, Account.invoking(options.environment()));
+        try (var trust = new HostKeyTrust(logins, request.acceptNewHostKeys())) {
+            return new Prepare(request, installation.get(), trust).run();
+        }
+    }
+
+    private Result run() throws IOException, InterruptedException {
+        var ssh = installation.ssh();
+        var present = SshKeys.publicKey(ssh);
+        if (present.isEmpty() && Files.exists(ssh.identityFile())) {
+            findings.add(Finding.error(
+                    ORCHESTRATOR,
+                    "ssh-key",
+                    "the SSH key %s cannot be read or decrypted".formatted(ssh.identityFile()),
+                    "check matriarch.ssh.identity-file and .identity-passphrase"));
+            return result(Stage.REFUSED, 0);
+        }
+        var newKey = present.isPresent() ? Optional.<SshKeys.NewKey>empty() : Optional.of(SshKeys.generate());
+        var plans = plan(present.orElseGet(() -> newKey.orElseThrow().publicKey()));
+        var local = new ArrayList<LocalStep>();
+        newKey.ifPresent(key -> local.add(
+                new LocalStep("create the SSH key " + ssh.identityFile(), ssh.identityFile(), key.privateKey())));
+        trust.additions().stream()
+                .sorted(Comparator.comparing(HostKeyTrust.Addition::subject))
+                .forEach(added -> local.add(new LocalStep(
+                        "record the host key of %s: %s (%s)"
+                                .formatted(added.subject(), added.key().fingerprint(), added.origin()),
+                        ssh.knownHostsFile(),
+                        new Secret(added.key().line() + "\n"))));
+        var count = local.size()
+                + plans.stream().mapToInt(host -> host.plan().steps().size()).sum();
+        if (Finding.anyError(findings)) {
+            return result(Stage.REFUSED, count);
+        }
+        if (request.dryRun()) {
+            local.forEach(step -> say(ORCHESTRATOR, step.description()));
+            plans.forEach(
+                    host -> host.plan().steps().forEach(step -> say(host.host().name(), step.description())));
+            return result(Stage.PLANNED, count);
+        }
+        findings.clear();
+        if (!apply(local) || !apply(plans, false) || !apply(plans, true)) {
+            return result(Stage.INCOMPLETE, count);
+        }
+        if (plans.stream().anyMatch(host -> !host.steps(true).isEmpty())) {
+            awaitEtcd();
+        }
+        request.progress().accept("checking the result");
+        findings.addAll(new Doctor(installation, request.options(), request.clock()).etcdAndHosts(topology));
+        return result(Stage.APPLIED, count);
+    }
+
+    private List<PreparePlan> plan(String publicKey) {
+        request.progress().accept("checking the hosts");
+        var jumpHost = trust.checkJumpHost();
+        if (jumpHost.isPresent()) {
+            findings.add(jumpHost.get());
+            return List.of();
+        }
+        var members = etcdMembers();
+        var answering = members.isEmpty() ? Set.<String>of() : answeringEtcd();
+        var probe = new HostProbe(installation.layout(), Optional.of(publicKey), request.clock());
+        // An etcd that answers needs nothing, and its hosts may belong to others.
+        var needed = topology.hosts().stream()
+                .filter(host -> host.runsPostgres() || (members.contains(host) && !answering.contains(host.name())))
+                .toList();
+        var hosts = Parallel.map(needed, host -> survey(host, probe)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+        var plans = PreparePlan.of(installation.layout(), publicKey, hosts, members, answering);
+        plans.forEach(host -> findings.addAll(host.plan().findings()));
+        Parallel.map(plans, this::checkPackages).forEach(finding -> finding.ifPresent(findings::add));
+        return plans;
+    }
+
+    /** The etcd that prepare sets up has no TLS and no users; with those configured, etcd is the administrator's. */
+    private List<HostSpec> etcdMembers() {
+        var etcd = installation.config().etcd();
+        return new EtcdProbe(etcd).encrypts() || etcd.login().isPresent()
+                ? List.of()
+                : topology.hosts().stream()
+                        .filter(host -> host.etcd().isPresent())
+                        .toList();
+    }
+
+    private Set<String> answeringEtcd() {
+        return new EtcdSurvey(installation.config().etcd(), topology)
+                .statuses().stream()
+                        .filter(EtcdStatus.Answering.class::isInstance)
+                        .map(status -> EtcdSurvey.host(status.url()))
+                        .collect(Collectors.toSet());
+    }
+
+    private Optional<SurveyedHost> survey(HostSpec host, HostProbe probe) {
+        var untrusted = trust.check(host);
+        untrusted.ifPresent(findings::add);
+        return untrusted.isPresent()
+                ? Optional.empty()
+                : asRoot(host, Logins.PROBE_TIMEOUT, session -> probe.survey(host, session, findings));
+    }
+
+    private Optional<Finding> checkPackages(PreparePlan host) {
+        if (host.plan().packages().isEmpty() || !host.host().facts().has("program", "apt-get")) {
+            return Optional.empty();
+        }
+        var arguments = Stream.concat(Stream.of("check_packages"), host.plan().packages().stream())
+                .toList();
+        return asRoot(
+                host.host().spec(),
+                STEP_TIMEOUT,
+                session -> session.run(Resources.CHANGE, arguments) instanceof Outcome.Failed(var why)
+                        ? Optional.of(host.unavailable(why))
+                        : Optional.empty());
+    }
+
+    private boolean apply(List<LocalStep> steps) {
+        for (var step : steps) {
+            say(ORCHESTRATOR, step.description());
+            try {
+                installation.account().append(step.file(), step.text().value());
+            } catch (IOException failed) {
+                findings.add(Finding.error(
+                        ORCHESTRATOR,
+                        "step",
+                        "cannot write %s: %s".formatted(step.file(), failed),
+                        "run prepare as the user of the server, or with sudo"));
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean apply(List<PreparePlan> plans, boolean starting) {
+        var busy =
+                plans.stream().filter(host -> !host.steps(starting).isEmpty()).toList();
+        Parallel.map(
+                        busy,
+                        host -> asRoot(
+                                host.host().spec(),
+                                STEP_TIMEOUT,
+                                session -> apply(host.host().name(), host.steps(starting), session)))
+                .forEach(failure -> failure.ifPresent(findings::add));
+        return !Finding.anyError(findings);
+    }
+
+    private Optional<Finding> apply(String host, List<Step> steps, ShellSession session) {
+        for (var step : steps) {
+            say(host, step.description());
+            if (session.run(Resources.CHANGE, step.arguments()) instanceof Outcome.Failed(var why)) {
+                var log =
+                        step instanceof Step.InstallPackages ? " (see /var/log/matriarch-prepare.log on the host)" : "";
+                return Optional.of(Finding.error(
+                        host,
+                        "step",
+                        "cannot %s: %s".formatted(step.description(), why),
+                        "fix the cause%s and run prepare again".formatted(log)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The final check reports an etcd that has not come up. */
+    private void awaitEtcd() throws InterruptedException {
+        say("etcd", "waiting for a leader");
+        var survey = new EtcdSurvey(installation.config().etcd(), topology);
+        var deadline = request.clock().instant().plus(ETCD_START_TIMEOUT);
+        while (request.clock().instant().isBefore(deadline)
+                && !survey.statuses().stream()
+                        .allMatch(status -> status instanceof EtcdStatus.Answering member && member.hasLeader())) {
+            request.sleeper().sleep(Duration.ofMillis(500));
+        }
+    }
+
+    private <T> Optional<T> asRoot(HostSpec host, Duration timeout, Function<ShellSession, Optional<T>> work) {
+        var connection = trust.logins().asRoot(host, timeout);
+        if (connection instanceof Connection.Opened(var session)) {
+            try (session) {
+                return work.apply(session);
+            }
+        }
+        trust.logins().adminFailure(host, connection).ifPresent(findings::add);
+        return Optional.empty();
+    }
+
+    private void say(String subject, String line) {
+        request.progress().accept(subject + ": " + line);
+    }
+
+    private Result result(Stage stage, int steps) {
+        return new Result(
+                stage,
+                steps,
+                findings.stream().sorted(Comparator.comparing(Finding::subject)).toList());
+    }
+}

@@ -1,0 +1,59 @@
+package io.matriarch.host;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The whole plan of {@code prepare} for one host. */
+record PreparePlan(SurveyedHost host, Plan plan) {
+
+    /**
+     * Plans all hosts.
+     *
+     * @param etcdMembers the hosts on which etcd is to be set up
+     * @param answering the addresses at which an etcd answers already
+     */
+    static List<PreparePlan> of(
+            NodeLayout layout,
+            String publicKey,
+            List<SurveyedHost> hosts,
+            List<HostSpec> etcdMembers,
+            Set<String> answering) {
+        var postgres = new HostPlanner(layout, hosts);
+        var etcd = new EtcdPlanner(etcdMembers, hosts, answering);
+        return hosts.stream()
+                .map(host -> {
+                    var plan = postgres.plan(host, publicKey)
+                            .and(etcdMembers.contains(host.spec()) ? etcd.plan(host) : Plan.NOTHING);
+                    var findings = new ArrayList<>(new HostChecks(layout, host).all());
+                    if (!plan.packages().isEmpty() && !host.facts().has("program", "apt-get")) {
+                        findings.add(Finding.error(
+                                host.name(),
+                                "packages",
+                                "the host has no apt-get, and lacks: " + String.join(", ", plan.packages()),
+                                "install their counterparts, as docs/hosts.md describes, and run prepare again"));
+                    }
+                    return new PreparePlan(host, plan.and(new Plan(List.of(), findings)));
+                })
+                .toList();
+    }
+
+    /** Services start only when every host is configured, so that a failure leaves no partial etcd cluster running. */
+    List<Step> steps(boolean starting) {
+        return plan.steps().stream()
+                .filter(step -> (step instanceof Step.StartUnit) == starting)
+                .toList();
+    }
+
+    Finding unavailable(String why) {
+        var isVersioned =
+                plan.packages().stream().anyMatch(name -> name.startsWith("postgresql-") && why.contains(name));
+        return Finding.error(
+                host.name(),
+                "packages",
+                "apt-get cannot install %s: %s".formatted(String.join(", ", plan.packages()), why),
+                isVersioned
+                        ? "add the PostgreSQL project's apt repository (see docs/hosts.md), or change pg_version"
+                        : "check the host's apt sources: apt-get update");
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * Checks an installation ({@code Doctor}) and sets hosts up ({@code Prepare}). Open those two first.
+ *
+ * <p>Scripts, SSH and HTTP only collect facts and run steps. The classes named {@code *Checks} and {@code *Planner} turn facts into findings
+ * and steps, and do no I/O. No actor is involved.
+ */
+@NullMarked
+package io.matriarch.host;
+
+import org.jspecify.annotations.NullMarked;

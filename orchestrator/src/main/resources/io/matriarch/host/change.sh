@@ -1,0 +1,102 @@
+#!/bin/sh
+# One step of `matriarch prepare`, run as root. Arguments: the step's name, then its own. Each step can be repeated.
+set -eu
+PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+export LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+umask 022
+cd /
+
+has_systemd() { [ -d /run/systemd/system ]; }
+apt_get() { apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"; }
+apt_install() { apt_get install --no-install-recommends --no-remove --no-upgrade "$@"; }
+
+apt_failed() { # LOG
+    grep '^E: ' "$1" >&2 || tail -n 3 "$1" >&2
+    exit 1
+}
+
+# Changes nothing: where the host's package lists lack the packages, it tries fresh ones in a temporary directory.
+check_packages() {
+    work=$(mktemp -d)
+    trap 'rm -rf "$work"' EXIT
+    set -- --simulate -o "Dir::Cache=$work" "$@"
+    apt_install "$@" >"$work/log" 2>&1 && return
+    chmod 755 "$work"
+    mkdir -p "$work/lists/partial"
+    apt_get update -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work" >"$work/log" 2>&1 || true
+    apt_install -o "Dir::State::Lists=$work/lists" "$@" >>"$work/log" 2>&1 || apt_failed "$work/log"
+}
+
+# The masks come first: Debian starts a service when it installs it.
+install_packages() { # "UNIT..." PACKAGE...
+    if has_systemd; then
+        for unit in $1; do [ -e "/etc/systemd/system/$unit" ] || systemctl mask --quiet "$unit"; done
+    fi
+    shift
+    case " $* " in
+        *" postgresql"*)
+            mkdir -p /etc/postgresql-common/createcluster.d
+            echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/matriarch.conf
+            ;;
+    esac
+    log=/var/log/matriarch-prepare.log
+    # An unrelated source may fail to update; the installation shows whether that matters.
+    apt_get update >"$log" 2>&1 || true
+    apt_install "$@" >>"$log" 2>&1 || apt_failed "$log"
+}
+
+create_account() { # USER
+    getent passwd "$1" >/dev/null || useradd --system --user-group --create-home --home-dir "/var/lib/$1" --shell /bin/sh "$1"
+}
+
+authorize_key() { # USER KEY
+    # Without PAM, sshd refuses a locked account. "*" is not locked and matches no password.
+    case $(getent shadow "$1" | cut -d: -f2) in '!' | '!!' | '!*') usermod -p '*' "$1" ;; esac
+    # As the user, so that root follows no link in that home directory.
+    # shellcheck disable=SC2016 # for the inner shell
+    runuser -u "$1" -- sh -eu -c '
+        umask 077
+        mkdir -p "$1/.ssh"
+        file=$1/.ssh/authorized_keys
+        [ ! -s "$file" ] || [ -z "$(tail -c 1 "$file")" ] || echo >>"$file"
+        grep -sqxF "$2 matriarch" "$file" || echo "$2 matriarch" >>"$file"
+    ' sh "$(getent passwd "$1" | cut -d: -f6)" "$2"
+}
+
+create_directory() { # USER PATH
+    mkdir -p "$2"
+    if [ -n "$(find "$2/" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit)" ]; then
+        echo "$2 is not empty" >&2
+        exit 1
+    fi
+    chown "$1:" "$2"
+}
+
+write_file() { # PATH MODE TEXT
+    # The dot keeps sudo and systemd from reading it.
+    new=${1%/*}/.matriarch.new
+    mkdir -p "${1%/*}"
+    trap 'rm -f "$new"' EXIT
+    printf '%s' "$3" >"$new"
+    chmod "$2" "$new"
+    case $1 in /etc/sudoers.d/*) visudo -cf "$new" >/dev/null ;; esac
+    sync "$new"
+    mv -f "$new" "$1"
+    case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
+}
+
+enable_unit() {
+    systemctl daemon-reload
+    systemctl enable --quiet "$1"
+}
+
+# Does not wait: a member of etcd is ready only when a majority has started.
+start_unit() {
+    enable_unit "$1"
+    systemctl start --no-block "$1"
+}
+
+case $1 in
+    check_packages | install_packages | create_account | authorize_key | create_directory | write_file | enable_unit | start_unit) "$@" ;;
+    *) echo "unknown step $1" >&2 && exit 2 ;;
+esac

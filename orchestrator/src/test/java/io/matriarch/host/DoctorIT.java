@@ -1,0 +1,169 @@
+package io.matriarch.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.matriarch.runtime.FreePort;
+import io.matriarch.ssh.SshKeys;
+import io.matriarch.testing.TestAuthority;
+import io.matriarch.testing.TestEtcd;
+import io.matriarch.testing.TestSshd;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code doctor} against a real sshd and etcd on loopback. No server runs. */
+final class DoctorIT {
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // JUnit fills it in
+    private Path directory;
+
+    @Test
+    void checksAHostAndChangesNothing() throws IOException {
+        try (var sshd = TestSshd.start();
+                var etcd = TestEtcd.single();
+                var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var options = options("""
+                    etcd.endpoints = ["%s"]
+                    ssh { user = %s, port = %d, identity-file = "%s", known-hosts = "%s" }
+                    node.base-directory = "%s"
+                    """.formatted(
+                            etcd.endpoints().getFirst(),
+                            sshd.user(),
+                            sshd.port(),
+                            sshd.identityFile(),
+                            sshd.knownHostsFile(),
+                            sshd.nodes()));
+            var inventory = inventory(taken.getLocalPort());
+            var knownHosts = Files.readString(sshd.knownHostsFile());
+
+            var findings = Doctor.check(options, inventory, Clock.offset(Clock.systemUTC(), Duration.ofHours(1)));
+
+            assertThat(passed(findings))
+                    .contains("configuration", "journal", "ssh-key", "reachable", "alarms", "quota", "compaction")
+                    .contains("ssh", "architecture", "packages", "directories");
+            assertThat(Hosts.problems(findings))
+                    .anyMatch(problem -> problem.startsWith("ERROR api: no server answers"))
+                    .anyMatch(problem -> problem.startsWith("WARNING members: etcd has 1 member"))
+                    .anyMatch(problem ->
+                            problem.startsWith("ERROR ports: port %d (pg_port)".formatted(taken.getLocalPort())))
+                    .anyMatch(problem -> problem.matches("WARNING clock: the clock is 3\\d{3}\\.\\d s behind.*"));
+            assertThat(sshd.nodes()).isEmptyDirectory();
+            assertThat(directory.resolve("data")).doesNotExist();
+
+            sshd.changeHostKey();
+            etcd.kill();
+
+            assertThat(Hosts.problems(Doctor.check(options, inventory, Clock.systemUTC())))
+                    .anyMatch(problem -> problem.matches("ERROR host-key: the host key SHA256:\\S+ differs from .*"))
+                    .anyMatch(problem -> problem.matches("ERROR reachable: \\S+ is unreachable: .*"));
+            assertThat(sshd.knownHostsFile()).hasContent(knownHosts);
+        }
+    }
+
+    @Test
+    void checksAnEtcdWithClientCertificates() throws Exception {
+        var authority = new TestAuthority(Files.createDirectory(directory.resolve("tls")));
+        var identity = authority.sign("doctor");
+        var key =
+                Files.writeString(directory.resolve("pkcs8.pem"), identity.key().value());
+        try (var etcd = TestEtcd.guarded(authority)) {
+            var settings =
+                    "etcd { endpoints = [\"%s\"], ca-file = \"%s\", certificate-file = \"%s\", key-file = \"%s\" }\n"
+                            .formatted(
+                                    etcd.endpoints().getFirst(),
+                                    Files.writeString(directory.resolve("ca.pem"), authority.authorities()),
+                                    Files.writeString(directory.resolve("doctor.pem"), identity.certificates()),
+                                    Files.writeString(
+                                            directory.resolve("key.pem"),
+                                            output("openssl", "pkey", "-traditional", "-in", key.toString())));
+
+            assertThat(passed(Doctor.check(options(settings), Clock.systemUTC())))
+                    .contains("reachable", "alarms", "quota");
+        }
+    }
+
+    @Test
+    void reportsAFullEtcdAndARefusedLogin() throws IOException {
+        try (var etcd = TestEtcd.single()) {
+            var endpoints =
+                    "etcd.endpoints = [\"%s\"]\n".formatted(etcd.endpoints().getFirst());
+            etcd.ctl("user", "add", "root:right");
+            etcd.ctl("user", "grant-role", "root", "root");
+            etcd.restartWithQuota(4096);
+            assertThatThrownBy(() -> etcd.ctl("put", "key", "value")).hasMessageContaining("database space exceeded");
+            etcd.ctl("auth", "enable");
+
+            assertThat(Hosts.problems(Doctor.check(
+                            options(endpoints + "etcd { user = root, password = right }"), Clock.systemUTC())))
+                    .anyMatch(problem -> problem.startsWith("ERROR alarms: etcd has raised NOSPACE"))
+                    .anyMatch(problem -> problem.startsWith("WARNING quota"));
+            assertThat(Hosts.problems(Doctor.check(
+                            options(endpoints + "etcd { user = root, password = wrong }"), Clock.systemUTC())))
+                    .anyMatch(problem -> problem.startsWith("ERROR access: etcd refuses the login"));
+        }
+    }
+
+    @Test
+    void generatesAKeyThatOpenSshReads() throws Exception {
+        var key = SshKeys.generate();
+        var file = directory.resolve(".ssh/id_ed25519");
+
+        Account.current().append(file, key.privateKey().value());
+
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(output("ssh-keygen", "-y", "-f", file.toString())).startsWith(key.publicKey());
+    }
+
+    private Options options(String settings) throws IOException {
+        var file =
+                Files.writeString(directory.resolve("matriarch.conf"), """
+                matriarch {
+                  journal.url = "jdbc:h2:file:%s/data/journal"
+                  http.listen = "127.0.0.1:%d"
+                  %s
+                }
+                """.formatted(directory, freePort(), settings));
+        return new Options(Optional.of(file), Optional.empty(), Optional.empty(), Map.of());
+    }
+
+    private static InventorySource inventory(int port) {
+        return Hosts.inventory("""
+                all:
+                  children:
+                    pg:
+                      hosts: { 127.0.0.1: { pg_seq: 1, pg_role: primary } }
+                      vars: { pg_cluster: pg, pg_port: %d }
+                """.formatted(port));
+    }
+
+    private static int freePort() {
+        return FreePort.on(List.of("127.0.0.1")).orElseThrow();
+    }
+
+    private static List<String> passed(List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.severity() == Finding.Severity.OK)
+                .map(Finding::check)
+                .toList();
+    }
+
+    private static String output(String... command) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
