@@ -1,0 +1,197 @@
+package io.matriarch.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.testing.TestHosts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Runs the code blocks of docs/getting-started.md on bare hosts, at the page's addresses, and examines the result. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class GettingStartedSystemIT {
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Pattern BLOCK = Pattern.compile("^```(\\w*)\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
+
+    private static final int ORCHESTRATOR = 1;
+
+    /** At 10.10.10.14, which the page does not use. */
+    private static final int SPARE = 5;
+
+    /** Everything that prepare writes, and the processes that it must not restart. */
+    private static final String STATE = """
+            find /etc /var/lib/dpkg/status /var/lib/postgresql/.ssh /var/lib/matriarch/orchestrator/.ssh \
+                -printf '%p %u %m %T@\\n' 2>/dev/null | sort
+            pgrep -x etcd || true
+            pgrep -o -x postgres || true
+            """;
+
+    @SuppressWarnings("NullAway.Init") // followThePage sets it
+    private TestHosts hosts;
+
+    @BeforeAll
+    void followThePage() throws Exception {
+        var deb = debianPackage();
+        hosts = TestHosts.boot("started", "10.10.10", 10, SPARE);
+        hosts.copy(deb, ORCHESTRATOR, "/home/admin/" + deb.getFileName());
+        hosts.copy(hosts.adminKey(), ORCHESTRATOR, "/home/admin/.ssh/id_ed25519");
+        hosts.run(ORCHESTRATOR, "chown admin: ~admin/.ssh/id_ed25519; chmod 600 ~admin/.ssh/id_ed25519")
+                .orThrow();
+
+        var blocks = BLOCK.matcher(Files.readString(ROOT.resolve("docs/getting-started.md")));
+        while (blocks.find()) {
+            switch (blocks.group(1)) {
+                case "sh" -> System.out.println(blocks.group(2) + type(blocks.group(2)));
+                case "yaml" -> save("inventory.yml", blocks.group(2));
+                default -> throw new AssertionError("a block that is neither sh nor yaml: " + blocks.group());
+            }
+        }
+    }
+
+    @AfterAll
+    void removeHosts() {
+        Optional.ofNullable(hosts).ifPresent(TestHosts::close);
+    }
+
+    @Test
+    void theClusterHasKeptTheWriteAndAcceptsMore() {
+        var psql = "psql -Atq postgres://app:secret@10.10.10.13:5433/app ";
+
+        assertThat(type(psql + "-c \"INSERT INTO greeting VALUES ('again')\" -c 'SELECT word FROM greeting'")
+                        .lines())
+                .containsExactly("hello", "again");
+        assertThat(type("matriarch list").lines().filter(line -> line.contains("streaming")))
+                .hasSize(2);
+    }
+
+    @Test
+    void doctorFindsNoProblem() throws IOException {
+        for (var inventory : List.of("", "inventory.yml")) {
+            var output = type("sudo matriarch doctor --output json " + inventory);
+            var report = new ObjectMapper().readTree(output);
+
+            assertThat(report.findValuesAsText("severity")).as(output).containsOnly("ok");
+            assertThat(report.findValuesAsText("subject"))
+                    .containsOnly("orchestrator", "pg-test", "etcd", "10.10.10.11", "10.10.10.12", "10.10.10.13");
+        }
+    }
+
+    @Test
+    void debianHasCreatedNoClusterAndRunsNoServiceOfItsOwn() {
+        assertThat(hosts.run(2, "pg_lsclusters --no-header").orThrow()).isEmpty();
+        assertThat(hosts.run(2, "systemctl is-active haproxy pgbouncer prometheus-postgres-exporter etcd")
+                        .output()
+                        .lines())
+                .containsOnly("inactive");
+    }
+
+    @Test
+    void aSecondPrepareChangesNothing() {
+        var before = states();
+
+        assertThat(type("sudo matriarch prepare inventory.yml")).contains("the hosts are ready; nothing was changed");
+
+        assertThat(states()).isEqualTo(before);
+    }
+
+    @Test
+    void anExistingClusterAndEtcdAreLeftAlone() {
+        hosts.run(SPARE, """
+                        apt-get update
+                        DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql etcd-server
+                        runuser -u postgres -- psql -c 'CREATE TABLE precious AS SELECT 42 AS answer'
+                        """).orThrow();
+        var existing = """
+                cd /
+                runuser -u postgres -- psql -Atc 'SELECT answer, pg_postmaster_start_time() FROM precious'
+                stat -c '%n %U %a %i' /var/lib/postgresql/15/main /var/lib/etcd/default/member
+                cksum /etc/postgresql/15/main/*.conf /etc/default/etcd
+                pgrep -x etcd
+                """;
+        var before = hosts.run(SPARE, existing).orThrow();
+        var states = states();
+        var inventory = """
+                all:
+                  children:
+                    etcd: { hosts: { %s } }
+                    pg-old:
+                      hosts: { 10.10.10.14: { pg_seq: 1, pg_role: primary } }
+                      vars: { pg_cluster: pg-old, pg_port: %d, pg_data: /var/lib/postgresql/15/main }
+                """;
+        var prepare = "sudo matriarch prepare old.yml --accept-new-host-keys";
+
+        save("old.yml", inventory.formatted("10.10.10.14: {}", 5432));
+        var refused = hosts.runAsAdmin(ORCHESTRATOR, prepare);
+
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.output())
+                .contains("port 5432 (pg_port) is in use by Debian's PostgreSQL cluster 15 main")
+                .contains("does not answer at http://10.10.10.14:2379; it is left alone")
+                .contains("nothing was changed");
+        assertThat(states()).isEqualTo(states);
+
+        save("old.yml", inventory.formatted("10.10.10.11: {}, 10.10.10.12: {}, 10.10.10.13: {}", 5442));
+
+        assertThat(type(prepare))
+                .contains("pg_data /var/lib/postgresql/15/main is not empty and is left alone")
+                .contains("the hosts are ready");
+        assertThat(hosts.run(SPARE, existing).orThrow()).startsWith("42|").isEqualTo(before);
+    }
+
+    private String type(String commands) {
+        return hosts.runAsAdmin(ORCHESTRATOR, commands).orThrow();
+    }
+
+    private void save(String file, String text) {
+        type("cat >%s <<'END'\n%sEND".formatted(file, text));
+    }
+
+    private List<String> states() {
+        return IntStream.rangeClosed(1, SPARE)
+                .mapToObj(host -> hosts.run(host, STATE).orThrow())
+                .toList();
+    }
+
+    /** The package in dist/, built anew if a source is newer. */
+    private static Path debianPackage() throws IOException, InterruptedException {
+        var sources = new ProcessBuilder("git", "ls-files", "*/src/main/*", "*pom.xml", "packaging")
+                .directory(ROOT.toFile())
+                .start();
+        long changed;
+        try (var names = sources.inputReader()) {
+            changed = names.lines()
+                    .mapToLong(name -> ROOT.resolve(name).toFile().lastModified())
+                    .max()
+                    .orElse(Long.MAX_VALUE);
+        }
+        if (newestPackage().filter(deb -> deb.lastModified() > changed).isEmpty()) {
+            var log = Files.createDirectories(Path.of("target")).resolve("package.log");
+            var build = new ProcessBuilder(ROOT.resolve("dev").toString(), "package")
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
+            assertThat(build.waitFor()).as("./dev package; see %s", log).isZero();
+        }
+        return newestPackage().orElseThrow().toPath();
+    }
+
+    private static Optional<File> newestPackage() throws IOException {
+        try (var files = Files.list(Files.createDirectories(ROOT.resolve("dist")))) {
+            return files.map(Path::toFile)
+                    .filter(file -> file.getName().endsWith(".deb"))
+                    .max(Comparator.comparingLong(File::lastModified));
+        }
+    }
+}
