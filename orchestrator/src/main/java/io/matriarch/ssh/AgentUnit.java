@@ -42,7 +42,7 @@ public record AgentUnit(String user, String baseDirectory, InstanceId instance) 
         var unit = RemoteScript.read("matriarch-agent@.service")
                 .replace("@USER@", user)
                 .replace("@BASE@", baseDirectory);
-        var rule = "%s ALL=(root) NOPASSWD: /usr/bin/systemctl start %s, /usr/bin/systemctl reload-or-restart %2$s\n"
+        var rule = "%s ALL=(root) NOPASSWD: /usr/bin/systemctl start %s, /usr/bin/systemctl restart %2$s\n"
                 .formatted(user, name());
         return List.of(
                 new RootFile("/etc/systemd/system/matriarch-agent@.service", "644", unit),

@@ -1,6 +1,8 @@
 # Starting the agent's process; shared by start.sh and service.sh.
 # shellcheck shell=sh disable=SC2154,SC2034 # variables are shared with the other parts
 
+unit=matriarch-agent@${home##*/}.service
+
 # Starts the command in a session of its own and sets $pid. Arguments: the agent that it replaces or nothing, then the command.
 launch() {
     predecessor=$1
@@ -24,12 +26,16 @@ recorded() {
     cat "$agent/agent.pid" 2>/dev/null
 }
 
+listens() {
+    [ -S "$agent/agent.sock" ] || [ -s "$agent/socket-path" ]
+}
+
 # Waits up to $1 tenths of a second for $pid to listen, and sets $outcome to ready, died or late.
 await_agent() {
     remaining=$1
     while [ "$remaining" -gt 0 ]; do
         remaining=$((remaining - 1))
-        if [ "$(recorded)" = "$pid" ] && { [ -S "$agent/agent.sock" ] || [ -s "$agent/socket-path" ]; }; then
+        if [ "$(recorded)" = "$pid" ] && listens; then
             outcome=ready
             return
         fi

@@ -1,14 +1,26 @@
 # What the systemd unit runs. The orchestrator stores it as agent/service.sh, after lines that set $action and the agent's command.
 # shellcheck shell=sh disable=SC2154 # variables of common.sh and launch.sh
 
-start() {
+# Starts an agent, in place of the running one if there is one, and exits as it does.
+run() {
     running=$(recorded)
     is_agent "${running:-0}" || running=
     launch "$running" "$@"
     await_agent 2400
-    [ "$outcome" = died ] || return 0
-    echo "the agent exited while starting; see $agent/agent.log" >&2
-    sleep 2 # systemd tries again at once
+    if [ "$outcome" = died ]; then
+        echo "the agent exited while starting; see $agent/agent.log" >&2
+        sleep 2 # systemd tries again at once
+        return 1
+    fi
+    wait "$pid"
+}
+
+# Waits until the agent that run() has started listens.
+await() {
+    while kill -0 "${MAINPID:-none}" 2>/dev/null; do
+        if grep -qs "^PPid:.$MAINPID\$" "/proc/$(recorded)/status" && listens; then return 0; fi
+        sleep 0.1
+    done
     return 1
 }
 
@@ -32,9 +44,7 @@ stop_agent() {
     gone_within 100 || kill_agents
 }
 
-# systemd stops the agent's main process itself. PostgreSQL is stopped only when the host goes down.
-stop() {
-    [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] || return 0
+shut_down() {
     # With the agent running: it renews the lease during the shutdown checkpoint and reports the end of WAL.
     stop_postgres
     sleep 1
@@ -43,11 +53,21 @@ stop() {
     stop_postgres
 }
 
+# PostgreSQL is stopped only when the host goes down. $MAINPID is unset when the agent has exited by itself.
+stop() {
+    if [ "$(systemctl is-system-running 2>/dev/null)" = stopping ]; then
+        shut_down
+    elif [ -n "${MAINPID:-}" ] && ! systemctl list-jobs --no-legend "$unit" | grep -q ' restart '; then
+        stop_agent
+    fi
+}
+
 case $action in
-    start) start "$@" ;;
+    run) run "$@" ;;
+    await) await ;;
     stop) stop ;;
     *)
-        echo "usage: service.sh start|stop" >&2
+        echo "usage: service.sh run|await|stop" >&2
         exit 2
         ;;
 esac

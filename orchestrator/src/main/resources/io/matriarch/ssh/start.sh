@@ -6,7 +6,6 @@ runtime=$2
 tenths=$3
 replaced=$4
 shift 4
-unit=matriarch-agent@${home##*/}.service
 systemctl=/usr/bin/systemctl
 
 # Whether systemd has an enabled unit for this very directory, and this user may start it.
@@ -19,7 +18,7 @@ has_unit() {
 
 start_unit() {
     verb=start
-    [ -z "$replaced" ] || verb=reload-or-restart
+    [ -z "$replaced" ] || verb=restart
     if sudo -n $systemctl $verb "$unit" </dev/null 9>&-; then outcome=ready; else outcome=died; fi
 }
 
