@@ -20,6 +20,12 @@ public final class OrchestratorProcess {
      */
     public static Child start(Children children, Workplace workplace, List<String> inside, Api api, Time time)
             throws InterruptedException {
+        return start(children, workplace, inside, api, time, ownJar());
+    }
+
+    /** The same from {@code jar}, which may be of another version. */
+    public static Child start(Children children, Workplace workplace, List<String> inside, Api api, Time time, Path jar)
+            throws InterruptedException {
         var command = new ArrayList<String>();
         command.add(javaHome().resolve("bin/java").toString());
         command.addAll(List.of(
@@ -27,7 +33,7 @@ public final class OrchestratorProcess {
                 "-XX:-OmitStackTraceInFastThrow",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
-        command.addAll(product());
+        command.addAll(List.of("-jar", jar.toString()));
         command.addAll(List.of("server", "--config", workplace.configuration().toString()));
         var child = children.start("orchestrator", workplace.orchestrator(), Host.inside(inside, command));
         var ready = time.await(START_LIMIT, () -> {
@@ -48,12 +54,12 @@ public final class OrchestratorProcess {
     }
 
     /** What this process runs from has to be a jar: it is what is put on the nodes. */
-    private static List<String> product() {
+    public static Path ownJar() {
         var source = OrchestratorProcess.class.getProtectionDomain().getCodeSource();
         try {
             var path = Path.of(source.getLocation().toURI());
             if (path.toString().endsWith(".jar")) {
-                return List.of("-jar", path.toString());
+                return path;
             }
             throw new InstallationFailure(
                     "matriarch puts its own jar on the nodes, and runs from " + path + ", which is none");

@@ -6,6 +6,7 @@ import io.matriarch.installation.Children;
 import io.matriarch.installation.Etcd;
 import io.matriarch.installation.Host;
 import io.matriarch.installation.InstallationFailure;
+import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
 import io.matriarch.installation.Time;
@@ -85,6 +86,12 @@ public final class Lab implements AutoCloseable {
      */
     public static Lab build(Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
             throws InterruptedException {
+        return build(OrchestratorProcess.ownJar(), net, settings, nodes, time, told);
+    }
+
+    /** The same with the orchestrator of {@code jar}; when it is started again, it is of this build. */
+    public static Lab build(Path jar, Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
+            throws InterruptedException {
         requirePrograms();
         var namespaces = Namespaces.claim(net);
         Lab lab;
@@ -96,7 +103,7 @@ public final class Lab implements AutoCloseable {
             throw e;
         }
         try {
-            lab.build(nodes, told);
+            lab.build(jar, nodes, told);
             return lab;
         } catch (InterruptedException stopped) {
             lab.close();
@@ -119,7 +126,7 @@ public final class Lab implements AutoCloseable {
         Programs.require(packages);
     }
 
-    private void build(int nodes, Consumer<String> told) throws InterruptedException {
+    private void build(Path jar, int nodes, Consumer<String> told) throws InterruptedException {
         told.accept("etcd: %d members, on %s to %s"
                 .formatted(ETCD_MEMBERS, net.addressOfEtcd(1), net.addressOfEtcd(ETCD_MEMBERS)));
         members.forEach(member -> namespaces.add(member.name(), member.address()));
@@ -141,7 +148,7 @@ public final class Lab implements AutoCloseable {
         namespaces.add(net.orchestrator(), net.addressOfOrchestrator());
         workplace.write(
                 workplace.configuration(), LabFiles.configuration(net, workplace, account.name(), members, "", TOKEN));
-        orchestrator.start();
+        orchestrator.start(jar);
         told.accept("the cluster %s: pg_rto %s s, pg_rpo %,d bytes"
                 .formatted(LabFiles.CLUSTER, settings.rto().toSeconds(), settings.rpoBytes()));
         var inventory = LabFiles.inventory(all, settings);

@@ -5,6 +5,7 @@ import io.matriarch.installation.Children;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
+import java.nio.file.Path;
 
 /** The orchestrator on its host, and what can happen to it. */
 public final class OrchestratorServer {
@@ -25,7 +26,11 @@ public final class OrchestratorServer {
 
     /** Returns when it is ready. */
     public void start() throws InterruptedException {
-        OrchestratorProcess.start(children, workplace, Namespaces.inside(namespace), api, time);
+        start(OrchestratorProcess.ownJar());
+    }
+
+    void start(Path jar) throws InterruptedException {
+        OrchestratorProcess.start(children, workplace, Namespaces.inside(namespace), api, time, jar);
     }
 
     /** {@code kill -9}. */

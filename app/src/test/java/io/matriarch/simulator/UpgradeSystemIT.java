@@ -1,0 +1,152 @@
+package io.matriarch.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.installation.NodeProcesses;
+import io.matriarch.installation.Time;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.lab.Lab;
+import io.matriarch.simulator.lab.LabHost;
+import io.matriarch.simulator.lab.Net;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A cluster that the last release has built goes on with this build while clients write. Needs root. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+final class UpgradeSystemIT {
+
+    private static final Net NET = new Net("mxup", "10.97.9");
+    private static final Path NODES =
+            Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid(), "nodes");
+    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final int POSTGRES = 5432;
+    private static final int POOLED_PRIMARY = 5433;
+
+    /** Longer than a lease lasts, so the new agents have had to renew it. */
+    private static final Duration AFTERWARDS = Duration.ofSeconds(15);
+
+    private final Time time = Time.real();
+
+    @ParameterizedTest(name = "pg_rpo {0}")
+    @ValueSource(longs = {0, 1 << 20})
+    void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(long rpoBytes) throws Exception {
+        try (var lab = Lab.build(releasedJar(), NET, settings(rpoBytes), 3, time, _ -> {})) {
+            var primary = lab.hosts().getFirst();
+            try (var connection = ServiceClients.connect(url(primary, POSTGRES), lab.login());
+                    var statement = connection.createStatement()) {
+                statement.execute("create table seen (at timestamptz default now())");
+            }
+            assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
+            var started = postmasterStartTimes(lab);
+            var before = lab.api().cluster();
+            assertThat(lab.hosts()).noneMatch(UpgradeSystemIT::isUpgraded);
+
+            try (var direct = new ServiceClients(url(primary, POSTGRES), ServiceClients.WRITE, 4);
+                    var pooled =
+                            new ServiceClients(url(lab.hosts().getLast(), POOLED_PRIMARY), ServiceClients.WRITE, 4)) {
+                awaitWrites(primary, direct, pooled);
+
+                assertThat(upgrade(lab))
+                        .as("agents being replaced at the same time")
+                        .isEqualTo(1);
+
+                time.rest(AFTERWARDS);
+                awaitWrites(primary, direct, pooled);
+                assertThat(direct.failures()).isEmpty();
+                assertThat(pooled.failures()).isEmpty();
+            }
+
+            assertThat(postmasterStartTimes(lab)).isEqualTo(started);
+            assertThat(lab.api().cluster().leader()).isEqualTo(before.leader());
+            assertThat(lab.api().cluster().epoch()).isEqualTo(before.epoch());
+            assertThat(lab.api().verify().holds()).isTrue();
+
+            primary.crash();
+            assertThat(time.await(LIMIT, () -> isServed(lab)))
+                    .as("a failover after the upgrade")
+                    .isTrue();
+        }
+    }
+
+    /** Returns the largest number of hosts on which an old and a new agent ran at the same moment. */
+    private long upgrade(Lab lab) throws InterruptedException {
+        lab.orchestrator().kill();
+        lab.orchestrator().start();
+        var most = new AtomicLong();
+        var done = time.await(LIMIT, () -> {
+            var replacing = lab.hosts().stream().filter(host -> agents(host).size() > 1);
+            most.accumulateAndGet(replacing.count(), Math::max);
+            return lab.hosts().stream().allMatch(UpgradeSystemIT::isUpgraded);
+        });
+        assertThat(done).as("all agents replaced").isTrue();
+        assertThat(time.await(LIMIT, lab::isWell)).isTrue();
+        return most.get();
+    }
+
+    private static boolean isUpgraded(LabHost host) {
+        var agents = agents(host);
+        return agents.size() == 1 && agents.getFirst().contains("/agent/runtime-");
+    }
+
+    /** The Java programs that agents of that host run from. A child that an agent has just forked has the same one. */
+    private static List<String> agents(LabHost host) {
+        return NodeProcesses.in(NODES.resolve(host.instance().value())).stream()
+                .filter(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isDeadman(process))
+                .flatMap(process -> process.info().command().stream())
+                .filter(program -> program.endsWith("/bin/java"))
+                .distinct()
+                .toList();
+    }
+
+    private void awaitWrites(LabHost primary, ServiceClients... clients) throws InterruptedException {
+        var now = Instant.now();
+        for (var each : clients) {
+            assertThat(time.await(LIMIT, () -> each.areServedSince(now, Set.of(primary.toString()))))
+                    .as("writes go on; failures: %s", each.failures())
+                    .isTrue();
+        }
+    }
+
+    private static boolean isServed(Lab lab) {
+        var url = url(lab.hosts().getLast(), POOLED_PRIMARY) + "?socketTimeout=5";
+        try (var connection = ServiceClients.connect(url, lab.login())) {
+            return !ServiceClients.ask(connection, ServiceClients.WRITE).isEmpty();
+        } catch (java.sql.SQLException notYet) {
+            return false;
+        }
+    }
+
+    private static List<String> postmasterStartTimes(Lab lab) {
+        return lab.hosts().stream()
+                .map(host -> host.ask("select pg_postmaster_start_time()").orElseThrow())
+                .toList();
+    }
+
+    private static String url(LabHost host, int port) {
+        return "jdbc:postgresql://%s:%d/live".formatted(host.address(), port);
+    }
+
+    private static ClusterSettings settings(long rpoBytes) {
+        var defaults = ClusterSettings.defaults();
+        return defaults.withBounds(defaults.rto(), rpoBytes);
+    }
+
+    private static Path releasedJar() throws IOException, InterruptedException {
+        var building = new ProcessBuilder("../scripts/released-build")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        var path = new String(building.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(building.waitFor()).as("scripts/released-build").isZero();
+        return Path.of(path.strip());
+    }
+}
