@@ -74,7 +74,7 @@ final class Acknowledgements {
             return isTold(turn, stored.get().record());
         }
         if (goal.quorum().isPresent()) {
-            turn.blockedBy("etcd does not say whose acknowledgements count in epoch " + goal.epoch());
+            turn.blockedBy("the synchronous standby set is not available from etcd for epoch " + goal.epoch());
             begin(turn, goal, goal.quorum().get().standbys());
             return false;
         }

@@ -33,7 +33,7 @@ public final class AgentJson {
         try {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot be written as JSON: " + value.getClass(), e);
+            throw new IllegalStateException("cannot serialize as JSON: " + value.getClass(), e);
         }
     }
 

@@ -99,10 +99,10 @@ final class AgentLoop {
             try {
                 wakeAt = step(next == null ? new Input.Tick() : next);
             } catch (RuntimeException bug) {
-                LOG.error("the agent is broken and ends", bug);
+                LOG.error("internal error: the agent exits", bug);
                 if (state.deadlineNanos().isPresent()) {
                     LOG.warn(
-                            "PostgreSQL may accept writes and nobody would watch over that: {}",
+                            "killing PostgreSQL, which could otherwise accept writes without an agent: {}",
                             outlets.server().kill());
                 }
                 return End.BROKEN;
@@ -176,12 +176,12 @@ final class AgentLoop {
                 try {
                     outlets.files().keep(config);
                 } catch (IOException full) {
-                    LOG.warn("the new configuration cannot be kept for the next start: {}", full.getMessage());
+                    LOG.warn("cannot save the new agent configuration for the next start: {}", full.getMessage());
                 }
             }
             case Action.Send(var channel, var message) -> outlets.control().send(channel, message);
             case Action.HangUp(var channel) -> {
-                LOG.info("channel {} is closed: another orchestrator has attached since", channel);
+                LOG.info("closing channel {}: another orchestrator has connected", channel);
                 outlets.control().hangUp(channel);
             }
             case Action.FindDrift(var channel, var question) ->
@@ -191,7 +191,7 @@ final class AgentLoop {
             case Action.Tell(var report) -> outlets.control().tell(new FromAgent.Reported(report));
             case Action.Publish(var report, var leader) -> outlets.publisher().publish(report, leader, state.config());
             case Action.Exit() -> {
-                LOG.info("the agent retires; PostgreSQL is left as it is");
+                LOG.info("the agent exits on request; PostgreSQL is left as it is");
                 ended = true;
             }
         }
@@ -204,10 +204,10 @@ final class AgentLoop {
     private Outcome kill() {
         try {
             var outcome = outlets.server().kill();
-            LOG.warn("PostgreSQL was killed: {}", outcome);
+            LOG.warn("killing PostgreSQL: {}", AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {
-            LOG.error("the kill broke", bug);
+            LOG.error("internal error while killing PostgreSQL", bug);
             return new Outcome.Failed(bug.toString());
         }
     }
@@ -220,7 +220,7 @@ final class AgentLoop {
             }
             result = worker.perform(work, progress -> inputs.add(new Input.Progressed(id, progress)));
         } catch (RuntimeException bug) {
-            LOG.error("{} broke", work, bug);
+            LOG.error("internal error in {}", work, bug);
             result = new WorkResult.Plain(new Outcome.Failed(bug.toString()));
         }
         logEnd(work, result);
@@ -231,7 +231,7 @@ final class AgentLoop {
         try {
             return outlets.server().observe(LOOK_PATIENCE);
         } catch (RuntimeException bug) {
-            LOG.error("a look at the server broke", bug);
+            LOG.error("internal error while polling PostgreSQL", bug);
             return PostgresReport.of(PostgresReport.ServerState.UNKNOWN);
         }
     }
@@ -240,7 +240,7 @@ final class AgentLoop {
         try {
             return outlets.server().drift(DRIFT_PATIENCE);
         } catch (RuntimeException bug) {
-            LOG.error("a search for drift broke", bug);
+            LOG.error("internal error while checking for configuration drift", bug);
             return DriftReport.unknown(bug.toString());
         }
     }
@@ -252,7 +252,7 @@ final class AgentLoop {
                     ? server.commit(count.get().epoch(), count.get().standbys())
                     : server.commit();
         } catch (RuntimeException bug) {
-            LOG.error("a canary broke", bug);
+            LOG.error("internal error in the heartbeat write", bug);
             return new Outcome.Failed(bug.toString());
         }
     }
@@ -261,26 +261,26 @@ final class AgentLoop {
         try {
             return outlets.backups().look(settings, leads);
         } catch (RuntimeException bug) {
-            LOG.error("a look at the backups broke", bug);
+            LOG.error("internal error while checking the backup repository", bug);
             return new ArchiveReport(List.of(), Optional.empty(), Optional.of(bug.toString()));
         }
     }
 
     private Outcome backUp(long id, ServerSettings settings, BackupType type) {
-        LOG.info("{} backup begins", type.word());
+        LOG.info("starting {} backup", type.word());
         try {
             var outcome =
                     outlets.backups().take(settings, type, progress -> inputs.add(new Input.Progressed(id, progress)));
-            LOG.info("{} backup: {}", type.word(), outcome);
+            LOG.info("{} backup: {}", type.word(), AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {
-            LOG.error("a backup broke", bug);
+            LOG.error("internal error during a backup", bug);
             return new Outcome.Failed(bug.toString());
         }
     }
 
     private Outcome restore(long id, ServerSettings settings, OperationId operation, Restoration restoration) {
-        LOG.info("restore to {} begins", restoration.sentence());
+        LOG.info("starting restore to {}", restoration.sentence());
         try {
             var outcome = outlets.backups()
                     .restore(
@@ -288,10 +288,10 @@ final class AgentLoop {
                             operation,
                             restoration,
                             progress -> inputs.add(new Input.Progressed(id, progress)));
-            LOG.info("restore to {}: {}", restoration.sentence(), outcome);
+            LOG.info("restore to {}: {}", restoration.sentence(), AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {
-            LOG.error("a restore broke", bug);
+            LOG.error("internal error during a restore", bug);
             return new Outcome.Failed(bug.toString());
         }
     }
@@ -309,7 +309,7 @@ final class AgentLoop {
             inputs.add(new Input.Answered(id, sent, answer));
         } catch (RuntimeException bug) {
             // Without an answer the decider takes the call for lost after a while.
-            LOG.error("{} broke", call, bug);
+            LOG.error("internal error in {}", call, bug);
         }
     }
 
@@ -322,7 +322,7 @@ final class AgentLoop {
             outlets.files().keep(pledge);
             return true;
         } catch (IOException full) {
-            LOG.error("the pledge cannot be written: {}", full.getMessage());
+            LOG.error("cannot write the agent state file (state.json): {}", full.getMessage());
             return false;
         }
     }

@@ -125,7 +125,7 @@ final class AgentProcess {
             around.begin(inputs::add);
             files.announce(socket);
             running.accept(loop::end);
-            LOG.info("agent of {} listens at {}", config.instance(), socket);
+            LOG.info("agent of {} is listening on {}", config.instance(), socket);
             rehearse();
             return loop.run();
         } finally {
@@ -145,7 +145,7 @@ final class AgentProcess {
     private void troubled(Optional<String> why) {
         var port = config.settings().restPort();
         around.troubles()
-                .tell("REST port", why.map(reason -> "no REST endpoints on port %d: %s".formatted(port, reason)));
+                .tell("REST port", why.map(reason -> "cannot bind the REST port %d: %s".formatted(port, reason)));
     }
 
     /** Behind everything that is really to be done. */

@@ -18,31 +18,33 @@ final class AgentStory {
     /** A work that begins. */
     static String of(ServerWork work) {
         return switch (work) {
-            case ServerWork.Adopt _ -> "looking for a PostgreSQL that runs already";
-            case ServerWork.Inspect _ -> "looking at the data directory";
-            case ServerWork.Initialize _ -> "making a data directory";
+            case ServerWork.Adopt _ -> "checking for a running PostgreSQL";
+            case ServerWork.Inspect _ -> "inspecting the data directory";
+            case ServerWork.Initialize _ -> "initializing the data directory";
             case ServerWork.StartPrimary _ -> "starting PostgreSQL as primary";
             case ServerWork.StartStandby(var leader) -> "starting PostgreSQL as a standby of " + leader.instance();
-            case ServerWork.StartAlone _ -> "starting PostgreSQL as a standby of nobody";
+            case ServerWork.StartAlone _ -> "starting PostgreSQL as a standby without an upstream";
             case ServerWork.Promote _ -> "promoting PostgreSQL";
-            case ServerWork.Follow(var leader) -> "PostgreSQL is to stream from " + leader.instance();
-            case ServerWork.Detach _ -> "PostgreSQL is to stream from nobody";
+            case ServerWork.Follow(var leader) -> "changing the upstream to " + leader.instance();
+            case ServerWork.Detach _ -> "detaching from the upstream";
             case ServerWork.Count(var epoch, var standbys, var _)
             when epoch.equals(Epoch.NONE) && !standbys.isEmpty() ->
-                "replication lag nears pg_rpo and etcd does not answer: commits wait for " + standbys;
+                "replication lag nears pg_rpo and etcd is unreachable: commits wait for " + standbys;
+            case ServerWork.Count(var _, var standbys, var _)
+            when standbys.isEmpty() -> "clearing synchronous_standby_names";
             case ServerWork.Count(var epoch, var standbys, var first) ->
-                "writes of epoch %s are to be acknowledged by %s".formatted(epoch, standbys);
+                "setting synchronous_standby_names, epoch %s: %s".formatted(epoch, standbys);
             case ServerWork.Stop _ -> "stopping PostgreSQL";
-            case ServerWork.Clone(var source, var leader) -> "copying " + source.instance();
-            case ServerWork.Rewind(var leader) -> "rewinding to the history of " + leader.instance();
-            case ServerWork.CheckFit(var leader) -> "comparing the history with that of " + leader.instance();
-            case ServerWork.FindEndOfWal _ -> "looking for the end of the WAL";
-            case ServerWork.Converge _ -> "bringing roles and databases to their declaration";
-            case ServerWork.Checkpoint _ -> "writing a checkpoint";
-            case ServerWork.TakeRestored _ -> "putting the restored data in the place of the others";
-            case ServerWork.DiscardReplaced _ -> "deleting the data that were replaced";
+            case ServerWork.Clone(var source, var leader) -> "cloning " + source.instance();
+            case ServerWork.Rewind(var leader) -> "running pg_rewind against " + leader.instance();
+            case ServerWork.CheckFit(var leader) -> "comparing the timeline history with that of " + leader.instance();
+            case ServerWork.FindEndOfWal _ -> "finding the end of WAL";
+            case ServerWork.Converge _ -> "applying the declared roles, databases and replication slots";
+            case ServerWork.Checkpoint _ -> "running a checkpoint";
+            case ServerWork.TakeRestored _ -> "replacing the data directory with the restored one";
+            case ServerWork.DiscardReplaced _ -> "deleting the replaced data directory";
             case ServerWork.DeleteData _ -> "deleting the data directory";
-            case ServerWork.Reconfigure _ -> "taking over a new configuration";
+            case ServerWork.Reconfigure _ -> "applying a new configuration";
         };
     }
 
@@ -60,42 +62,47 @@ final class AgentStory {
         return switch (outcome) {
             case Outcome.Done _ -> Optional.empty();
             case Outcome.Failed(var why) -> Optional.of("failed: " + why);
-            case Outcome.TimedOut(var what) -> Optional.of("nobody knows whether it worked: " + what);
+            case Outcome.TimedOut(var what) -> Optional.of("timed out, outcome unknown: " + what);
         };
+    }
+
+    static String of(Outcome outcome) {
+        return complaint(outcome).orElse("done");
     }
 
     /** What came of asking etcd. */
     static String of(LeaseCall call, LeaseAnswer answer) {
         return switch (call) {
-                    case LeaseCall.Acquire(var epoch, var claim) -> "the leader key, for epoch %s: ".formatted(epoch);
+                    case LeaseCall.Acquire(var epoch, var claim) -> "acquiring leader key, epoch %s: ".formatted(epoch);
                     case LeaseCall.RecordStandbys(var lease, var next, var seen) ->
-                        "whose acknowledgements count in epoch %s: ".formatted(next.epoch());
+                        "recording the synchronous standby set in etcd, epoch %s: ".formatted(next.epoch());
                     case LeaseCall.RecordLag(var lease, var ahead) ->
                         ahead ? "replication lag may exceed pg_rpo: " : "replication lag is within pg_rpo: ";
-                    case LeaseCall.Resume(var lease) -> "the lease of epoch %s, found here: ".formatted(lease.epoch());
-                    case LeaseCall.Renew(var lease) -> "the lease of epoch %s: ".formatted(lease.epoch());
-                    case LeaseCall.Affirm(var lease) -> "that epoch %s goes on: ".formatted(lease.epoch());
-                    case LeaseCall.Release(var lease) ->
-                        "giving the leader key of epoch %s back: ".formatted(lease.epoch());
+                    case LeaseCall.Resume(var lease) ->
+                        "resuming the previous agent's lease, epoch %s: ".formatted(lease.epoch());
+                    case LeaseCall.Renew(var lease) -> "renewing the lease, epoch %s: ".formatted(lease.epoch());
+                    case LeaseCall.Affirm(var lease) ->
+                        "confirming the leader key before restarting the primary, epoch %s: ".formatted(lease.epoch());
+                    case LeaseCall.Release(var lease) -> "releasing leader key, epoch %s: ".formatted(lease.epoch());
                 }
                 + of(answer);
     }
 
     private static String of(LeaseAnswer answer) {
         return switch (answer) {
-            case LeaseAnswer.Acquired(Acquisition.Taken taken) -> "taken";
+            case LeaseAnswer.Acquired(Acquisition.Taken taken) -> "acquired";
             case LeaseAnswer.Acquired(Acquisition.OtherStandbys others) ->
-                "not taken, the old leader has other standbys now";
-            case LeaseAnswer.Acquired(Acquisition.HeldBy(var holder)) -> "not taken, %s holds it".formatted(holder);
+                "refused, the synchronous standby set of the old primary has changed";
+            case LeaseAnswer.Acquired(Acquisition.HeldBy(var holder)) -> "refused, held by %s".formatted(holder);
             case LeaseAnswer.Acquired(Acquisition.StaleEpoch(var recorded)) ->
-                "not taken, epoch %s is recorded".formatted(recorded);
+                "refused, etcd is at epoch %s".formatted(recorded);
             case LeaseAnswer.Acquired(Acquisition.Unknown(var why, var _)) -> unknown(why);
             case LeaseAnswer.Renewed(Renewal.Renewed renewed) -> "renewed";
             case LeaseAnswer.Renewed(Renewal.Lost(var why)) -> "lost: " + why;
             case LeaseAnswer.Renewed(Renewal.Forgotten(var why)) -> why;
             case LeaseAnswer.Renewed(Renewal.Unknown(var why)) -> unknown(why);
             case LeaseAnswer.Recorded(Recording.Recorded recorded) -> "recorded";
-            case LeaseAnswer.Recorded(Recording.NotRecorded other) -> "not recorded, something else is";
+            case LeaseAnswer.Recorded(Recording.NotRecorded other) -> "refused, the record in etcd has changed";
             case LeaseAnswer.Recorded(Recording.Unknown(var why)) -> unknown(why);
             case LeaseAnswer.LagRecorded(var confirmed) -> confirmed ? "recorded in etcd" : "not confirmed by etcd";
             case LeaseAnswer.Released(Release.Released released) -> "done";
@@ -104,7 +111,7 @@ final class AgentStory {
     }
 
     private static String unknown(String why) {
-        return "etcd does not say (%s)".formatted(why);
+        return "no response from etcd, outcome unknown (%s)".formatted(why);
     }
 
     /** What it tells orchestrators, without figures. */
@@ -118,7 +125,8 @@ final class AgentStory {
         server.timeline().ifPresent(timeline -> line.append(", timeline ").append(timeline));
         server.upstream().ifPresent(up -> line.append(up.streaming() ? ", streaming" : ", not streaming"));
         report.heldEpoch()
-                .ifPresent(epoch -> line.append(", holds the key of epoch ").append(epoch));
+                .ifPresent(
+                        epoch -> line.append(", holds the leader key of epoch ").append(epoch));
         report.obstacle().ifPresent(why -> line.append("; ").append(why));
         return line.toString();
     }

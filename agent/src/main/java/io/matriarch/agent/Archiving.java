@@ -39,7 +39,7 @@ final class Archiving {
     static void order(Turn turn, OperationId operation, Job job) {
         if (turn.archive.job().isPresent()) {
             var other = turn.archive.job().get().job();
-            end(turn, operation, Optional.of("another %s is under way".formatted(other.word())));
+            end(turn, operation, Optional.of("another %s is in progress".formatted(other.word())));
         } else {
             turn.archive =
                     turn.archive.ordered(new Archive.Ordered(operation, job, Optional.empty(), Optional.empty()));
@@ -51,7 +51,10 @@ final class Archiving {
         if (turn.config.settings().around().backups().isEmpty()) {
             turn.archive.job().filter(job -> job.id().isEmpty()).ifPresent(job -> {
                 turn.archive = turn.archive.over();
-                end(turn, job.operation(), Optional.of("the cluster declares no backups"));
+                end(
+                        turn,
+                        job.operation(),
+                        Optional.of("backups are not configured for this cluster (pgbackrest_enabled)"));
             });
             turn.archive = turn.archive.forgotten();
             return;
@@ -81,7 +84,10 @@ final class Archiving {
                     turn.act(new Action.Backup(id, turn.settings(), type));
                 } else {
                     turn.archive = turn.archive.over();
-                    end(turn, ordered.operation(), Optional.of("only a leader that accepts writes is backed up"));
+                    end(
+                            turn,
+                            ordered.operation(),
+                            Optional.of("a backup needs a primary that accepts writes, and this instance is not one"));
                 }
             }
             case Job.Restore(var restoration) -> {

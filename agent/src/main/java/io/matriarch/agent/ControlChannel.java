@@ -50,7 +50,7 @@ final class ControlChannel implements AutoCloseable {
     /** Says this next. */
     void send(FromAgent message) {
         if (!unheard.offer(Optional.of(message))) {
-            LOG.warn("an orchestrator does not listen: its channel is closed");
+            LOG.warn("closing the channel of an orchestrator that does not read its messages");
             close();
         }
     }
@@ -74,7 +74,7 @@ final class ControlChannel implements AutoCloseable {
             }
             if (message.get() instanceof ToAgent.Hello(var version, var orchestrator)) {
                 if (version != ToAgent.PROTOCOL_VERSION) {
-                    reject("this agent speaks version %d of the protocol, not %d"
+                    reject("protocol version mismatch: the agent has version %d, the orchestrator %d"
                             .formatted(ToAgent.PROTOCOL_VERSION, version));
                     finish();
                     return;
@@ -87,7 +87,7 @@ final class ControlChannel implements AutoCloseable {
             } else if (hello) {
                 received.accept(message.get());
             } else {
-                reject("say hello first");
+                reject("the first message must be Hello");
             }
         }
     }
@@ -95,7 +95,7 @@ final class ControlChannel implements AutoCloseable {
     private Optional<ToAgent> understood(Line line) {
         switch (line) {
             case Line.TooLong() -> {
-                reject("a line is longer than " + LONGEST_LINE_BYTES + " bytes");
+                reject("message exceeds the limit of " + LONGEST_LINE_BYTES + " bytes");
                 return Optional.empty();
             }
             case Line.Whole(var text) -> {
@@ -142,7 +142,7 @@ final class ControlChannel implements AutoCloseable {
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         } catch (IOException broken) {
-            LOG.debug("an orchestrator is gone: {}", broken.getMessage());
+            LOG.debug("an orchestrator has disconnected: {}", broken.getMessage());
         }
         closeConnection();
     }
@@ -169,7 +169,7 @@ final class ControlChannel implements AutoCloseable {
         closeConnection();
         // A writer that waits has to end, too; one that finds the queue full finds the connection closed.
         if (!unheard.offer(Optional.empty())) {
-            LOG.debug("closed with {} messages unheard", unheard.size());
+            LOG.debug("channel closed with {} unsent messages", unheard.size());
         }
     }
 
@@ -177,7 +177,7 @@ final class ControlChannel implements AutoCloseable {
         try {
             connection.close();
         } catch (IOException alreadyGone) {
-            LOG.debug("a channel could not be closed: {}", alreadyGone.getMessage());
+            LOG.debug("cannot close a channel: {}", alreadyGone.getMessage());
         }
     }
 

@@ -85,7 +85,7 @@ final class ControlServer implements AutoCloseable {
                 serve(listener.accept());
             } catch (IOException closed) {
                 if (listener.isOpen()) {
-                    LOG.warn("an orchestrator could not connect: {}", closed.getMessage());
+                    LOG.warn("cannot accept an orchestrator's connection: {}", closed.getMessage());
                 }
             }
         }
@@ -98,14 +98,14 @@ final class ControlServer implements AutoCloseable {
             try (channel) {
                 channel.converse(
                         orchestrator -> {
-                            LOG.info("orchestrator {} is attached (channel {})", orchestrator, id);
+                            LOG.info("orchestrator {} connected (channel {})", orchestrator, id);
                             open.put(id, channel);
                             hangUpBefore(orchestrator, id);
                             inputs.accept(new Input.ChannelOpened(id));
                         },
                         message -> inputs.accept(new Input.Received(id, message)));
             } catch (IOException broken) {
-                LOG.debug("channel {} broke: {}", id, broken.getMessage());
+                LOG.debug("channel {} failed: {}", id, broken.getMessage());
             } finally {
                 if (open.remove(id) != null) {
                     LOG.info("channel {} is closed", id);

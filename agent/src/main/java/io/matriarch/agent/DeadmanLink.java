@@ -70,10 +70,8 @@ final class DeadmanLink implements Guardian {
         var found = call();
         found.ifPresentOrElse(
                 there -> LOG.info(
-                        "deadman: process {}, {}",
-                        there.greeting().processId(),
-                        there.greeting().vigil()),
-                () -> LOG.info("deadman: none answers"));
+                        "found the watchdog, process {}", there.greeting().processId()),
+                () -> LOG.info("no watchdog process is running"));
         var vigil = found.map(there -> there.greeting().vigil()).orElse(new Vigil.Unwatched());
         synchronized (this) {
             // If it dies before this agent has seen anything, the next one is told the same.
@@ -115,7 +113,8 @@ final class DeadmanLink implements Guardian {
                 return;
             } catch (RuntimeException broken) {
                 // No descriptor left, say: without a next attempt PostgreSQL could never be writable again.
-                LOG.error("the deadman cannot be kept: without it PostgreSQL ends at its deadline", broken);
+                LOG.error(
+                        "cannot keep the watchdog process running: a primary is killed at its write deadline", broken);
                 waiting.until(waiting.deadline(BETWEEN_STARTS), BETWEEN_CALLS, this::isClosed);
             }
         }
@@ -199,7 +198,7 @@ final class DeadmanLink implements Guardian {
         patience.lost();
         try {
             if (!process.endAll(waiting)) {
-                LOG.error("a deadman cannot be killed");
+                LOG.error("cannot kill the watchdog process");
             }
             process.start(vigil.line());
             var until = waiting.ticker().nanos() + patience.of(START_PATIENCE).toNanos();
@@ -209,15 +208,17 @@ final class DeadmanLink implements Guardian {
                 found = call();
             }
             if (found.isPresent()) {
-                LOG.info("deadman: started, process {}", found.get().greeting().processId());
+                LOG.info(
+                        "started the watchdog, process {}",
+                        found.get().greeting().processId());
                 synchronized (this) {
                     found.ifPresent(this::connected);
                 }
                 return;
             }
-            LOG.error("the deadman was started and does not answer");
+            LOG.error("the watchdog process was started but does not respond");
         } catch (IOException unable) {
-            LOG.error("the deadman cannot be started: {}", unable.getMessage());
+            LOG.error("cannot start the watchdog process: {}", unable.getMessage());
         }
         waiting.pause().pause(BETWEEN_STARTS);
     }
@@ -245,7 +246,7 @@ final class DeadmanLink implements Guardian {
                 return Optional.of(new Line(wire, heard.get()));
             }
         } catch (ExecutionException | TimeoutException silent) {
-            LOG.warn("somebody listens at the deadman's socket and does not greet");
+            LOG.warn("the process on the watchdog socket does not respond");
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
@@ -274,7 +275,7 @@ final class DeadmanLink implements Guardian {
                 heard(there, order.get());
             }
         } catch (IOException gone) {
-            LOG.debug("the deadman's line broke", gone);
+            LOG.debug("lost the connection to the watchdog process", gone);
         }
         lost(there);
     }
@@ -294,7 +295,7 @@ final class DeadmanLink implements Guardian {
 
     private synchronized void lost(Line there) {
         if (!closed && line.filter(there::equals).isPresent()) {
-            LOG.warn("the deadman, process {}, is gone", there.greeting().processId());
+            LOG.warn("lost the watchdog, process {}", there.greeting().processId());
             hangUp();
             notifyAll();
         }

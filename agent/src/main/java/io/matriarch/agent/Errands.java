@@ -50,7 +50,7 @@ final class Errands {
         while (!turn.errands.isEmpty() && turn.duty.isIdle()) {
             var errand = turn.errands.getFirst();
             if (turn.isDue(errand.sinceNanos() + LIMIT.toNanos())) {
-                finish(turn, Optional.of("not done within " + LIMIT.toMinutes() + " minutes"));
+                finish(turn, Optional.of("timed out after " + LIMIT.toMinutes() + " minutes"));
                 continue;
             }
             var before = turn.errands.size();
@@ -71,7 +71,7 @@ final class Errands {
 
     private static boolean checkpoint(Turn turn) {
         if (!turn.server.isUp()) {
-            finish(turn, Optional.of("PostgreSQL does not run"));
+            finish(turn, Optional.of("PostgreSQL is not running"));
             return false;
         }
         if (turn.duty.side().isEmpty()) {
@@ -83,7 +83,7 @@ final class Errands {
     private static boolean restart(Turn turn, Errand errand) {
         var goal = turn.pledge.assignment();
         if (goal.isEmpty() || goal.get() instanceof Assignment.Rest) {
-            finish(turn, Optional.of("PostgreSQL is to stay stopped here"));
+            finish(turn, Optional.of("this instance is meant to stay stopped"));
             return false;
         }
         if (!errand.begun()) {
@@ -107,11 +107,11 @@ final class Errands {
     private static boolean reinitialize(Turn turn) {
         var goal = turn.pledge.assignment();
         if (goal.isEmpty() || !(goal.get() instanceof Assignment.Follow follow)) {
-            finish(turn, Optional.of("only a standby can be made anew"));
+            finish(turn, Optional.of("only a standby can be reinitialized"));
             return false;
         }
         if (!follow.leaderReady()) {
-            finish(turn, Optional.of("there is no leader to copy now"));
+            finish(turn, Optional.of("there is no primary to clone from"));
             return false;
         }
         if (turn.server.mayWrite()) {
@@ -130,7 +130,9 @@ final class Errands {
                 .assignment()
                 .filter(goal -> goal instanceof Assignment.Rest)
                 .isEmpty()) {
-            finish(turn, Optional.of("only the data of an instance that is to rest may be deleted"));
+            finish(
+                    turn,
+                    Optional.of("the data directory can be deleted only on an instance that is meant to stay stopped"));
             return false;
         }
         if (turn.server.isUp()) {

@@ -60,13 +60,13 @@ final class EtcdUpkeep implements AutoCloseable {
     }
 
     void check() {
-        leading.ifPresentOrElse(this::check, () -> troubles.tell("etcd's space", Optional.empty()));
+        leading.ifPresentOrElse(this::check, () -> troubles.tell("etcd storage", Optional.empty()));
     }
 
     private void check(ClusterSettings settings) {
         long quota = settings.value(NamedSetting.ETCD_QUOTA).orElseThrow();
         etcd.space(TIMEOUT).ifPresent(space -> {
-            troubles.tell("etcd's space", space.warning(quota));
+            troubles.tell("etcd storage", space.warning(quota));
             compaction
                     .due(space.revision(), ticker.nanos())
                     .filter(_ -> compacts(settings) && space.wantsCompaction(quota))

@@ -152,9 +152,10 @@ final class Failsafe {
         }
         turn.blockedBy(promise.get()
                 .to()
-                .map(appeal ->
-                        appeal.leader() + " may still lead without etcd: it was promised not to take the leader key")
-                .orElse("a leader may have been promised not to take the leader key, before this agent began"));
+                .map(
+                        appeal -> appeal.leader()
+                                + " may still be primary in failsafe mode: the leader key is not acquired until the failsafe acknowledgement expires")
+                .orElse("the leader key is not acquired until the previous agent's failsafe acknowledgement expires"));
         return true;
     }
 

@@ -65,12 +65,12 @@ final class FenceWatch implements AutoCloseable {
     }
 
     private void fence() {
-        LOG.warn("authority has run out and PostgreSQL may still accept writes: the watch kills it");
+        LOG.warn("the write deadline has passed and PostgreSQL may still accept writes: killing it");
         try {
             var outcome = server.kill();
-            LOG.warn("the fence ended: {}", outcome);
+            LOG.warn("fencing PostgreSQL: {}", AgentStory.of(outcome));
         } catch (RuntimeException broken) {
-            LOG.error("the fence failed", broken);
+            LOG.error("internal error while fencing PostgreSQL", broken);
         }
         fired.run();
     }

@@ -31,7 +31,7 @@ final class Following {
     /** One that could stream, and neither does nor applies WAL for so long, is restarted. */
     private static final Duration SHOULD_ADVANCE = Duration.ofSeconds(60);
 
-    private static final String UNTOLD = "PostgreSQL recovers, and does not say yet where its WAL ends";
+    private static final String UNTOLD = "PostgreSQL is in recovery and has not reported its WAL position yet";
 
     private Following() {}
 
@@ -43,7 +43,7 @@ final class Following {
         if (turn.server.isUp() && turn.server.mayWrite()) {
             turn.serve(turn.giveWay());
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
-            turn.blockedBy("the data directory belongs to another system, "
+            turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
         } else if (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader)) {
             rejoin(turn, leaderReady, leader);
@@ -184,7 +184,7 @@ final class Following {
                 turn.blockedBy(lacking(ahead));
             }
             case Fit.Diverged _, Fit.OtherFork _, Fit.WalRemoved _ -> turn.serve(turn.stop());
-            case Fit.Foreign(var theirs) -> turn.blockedBy("the leader is of another system, " + theirs);
+            case Fit.Foreign(var theirs) -> turn.blockedBy("the upstream has a different system identifier: " + theirs);
         }
     }
 
@@ -194,7 +194,7 @@ final class Following {
         } else if (isLeftByAnother(turn, leader)) {
             turn.serve(new ServerWork.Detach());
         } else {
-            RepairProgress.fitUnknown(turn, "the leader does not answer: " + why);
+            RepairProgress.fitUnknown(turn, "the upstream is unreachable: " + why);
         }
     }
 
@@ -260,14 +260,15 @@ final class Following {
                     return;
                 }
                 case Fit.Foreign(var theirs) -> {
-                    turn.blockedBy("the leader is of another system, " + theirs);
+                    turn.blockedBy("the upstream has a different system identifier: " + theirs);
                 }
-                case Fit.Unknown(var why) -> turn.blockedBy("the leader does not answer: " + why);
+                case Fit.Unknown(var why) -> turn.blockedBy("the upstream is unreachable: " + why);
                 case Fit.Untold _ -> turn.blockedBy(quotedOr(turn, UNTOLD));
                 case Fit.Ahead ahead -> turn.blockedBy(lacking(ahead));
                 case Fit.CanStream _, Fit.BlocksCommits _ -> turn.blockedBy(whyNotYet(turn));
                 case Fit.InArchive() ->
-                    turn.blockedBy("the leader has removed WAL that it needs; restoring it from the archive");
+                    turn.blockedBy(
+                            "the upstream has removed WAL that this standby needs; restoring it from the archive");
             }
             if (isOverdue(turn, fit.get())) {
                 restart(turn);
@@ -303,13 +304,13 @@ final class Following {
     /** PostgreSQL asks for more WAL only when it has applied all that it has; one that is delayed takes its time for that. */
     private static String whyNotYet(Turn turn) {
         if (turn.server.seen().replayIsBlocked()) {
-            return "does not stream while its WAL replay is paused or in a recovery conflict";
+            return "not streaming: WAL replay is paused or in a recovery conflict";
         }
         return turn.config
                 .delay()
-                .map(late ->
-                        "applies what it has, %s late, before it streams again".formatted(InstanceTags.words(late)))
-                .orElse(quotedOr(turn, "does not stream yet, and could"));
+                .map(late -> "not streaming: replaying local WAL first, with recovery_min_apply_delay of %s"
+                        .formatted(InstanceTags.words(late)))
+                .orElse(quotedOr(turn, "not streaming yet; the timeline is compatible with the upstream"));
     }
 
     private static void fromDown(Turn turn, Upstream leader) {
@@ -367,8 +368,8 @@ final class Following {
             // A fork that cannot be rewound is kept in quarantine all the same, and that is the rewind's part.
             case Fit.Diverged _, Fit.OtherFork _ -> turn.serve(new ServerWork.Rewind(leader));
             case Fit.WalRemoved _ -> copy(turn, leader);
-            case Fit.Foreign(var theirs) -> turn.blockedBy("the leader is of another system, " + theirs);
-            case Fit.Unknown(var why) -> startUndecided(turn, leader, whole, "the leader does not answer: " + why);
+            case Fit.Foreign(var theirs) -> turn.blockedBy("the upstream has a different system identifier: " + theirs);
+            case Fit.Unknown(var why) -> startUndecided(turn, leader, whole, "the upstream is unreachable: " + why);
             // The rewind keeps all WAL in quarantine and fails, after which it is copied.
             case Fit.Untold _ when isUnreadable(turn, whole) -> turn.serve(new ServerWork.Rewind(leader));
             case Fit.Untold _ -> startUndecided(turn, leader, whole, UNTOLD);
@@ -403,7 +404,7 @@ final class Following {
     }
 
     private static String lacking(Fit.Ahead ahead) {
-        return "the leader is a standby itself, and has WAL to %s, less than there is here, to %s"
+        return "the upstream is still a standby and its WAL ends at %s, behind this standby at %s"
                 .formatted(ahead.theirs(), ahead.ours());
     }
 }

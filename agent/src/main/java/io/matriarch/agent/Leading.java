@@ -21,7 +21,7 @@ final class Leading {
 
     static void pursue(Turn turn, Lead goal) {
         if (goal.system().filter(turn.server::isForeignTo).isPresent()) {
-            turn.blockedBy("the data directory belongs to another system, "
+            turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
         } else if (isOfAnotherTime(turn, goal)) {
             takeRestored(turn, goal.restored().orElseThrow());
@@ -70,7 +70,8 @@ final class Leading {
         // Somebody else may have promoted it, before it had all that it must have.
         if (!turn.hasAuthorityFor(goal.epoch())
                 && lacksWal(goal, turn.server.seen().position())) {
-            turn.blockedBy("lacks WAL up to " + goal.notBefore().orElseThrow());
+            turn.blockedBy("cannot become primary: missing WAL up to "
+                    + goal.notBefore().orElseThrow());
             return;
         }
         if (!LeaseKeeping.isHeldFor(turn, goal)) {
@@ -100,7 +101,7 @@ final class Leading {
     private static void asStandby(Turn turn, Lead goal) {
         var position = turn.server.seen().position();
         if (lacksWal(goal, position)) {
-            turn.blockedBy("waits for WAL up to %s, has %s"
+            turn.blockedBy("waiting for WAL up to %s before promotion; received: %s"
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
@@ -125,7 +126,7 @@ final class Leading {
         }
         switch (turn.server.directory().orElseThrow()) {
             case DataDirectory.Absent() -> initialize(turn, goal, "there is no data directory");
-            case DataDirectory.Unusable(var why) -> initialize(turn, goal, "the data directory is not whole: " + why);
+            case DataDirectory.Unusable(var why) -> initialize(turn, goal, "the data directory is incomplete: " + why);
             case DataDirectory.Present whole -> start(turn, goal, whole);
         }
     }
@@ -144,7 +145,8 @@ final class Leading {
         }
         var end = turn.server.endOfWal();
         if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
-            turn.blockedBy("lacks WAL up to " + goal.notBefore().orElseThrow());
+            turn.blockedBy("cannot become primary: missing WAL up to "
+                    + goal.notBefore().orElseThrow());
         } else if (LeaseKeeping.isHeldFor(turn, goal)) {
             if (whole.standby()) {
                 turn.serve(new ServerWork.StartAlone());
@@ -167,7 +169,8 @@ final class Leading {
                 && !turn.channels.isEmpty()
                 && !turn.isDue(turn.server.sinceNanos() + WORD_PATIENCE.toNanos());
         if (waits) {
-            turn.blockedBy("PostgreSQL ended by itself; waits for the orchestrator's word");
+            turn.blockedBy(
+                    "PostgreSQL exited unexpectedly; waiting for the orchestrator to choose restart or failover");
         }
         return waits;
     }

@@ -273,15 +273,16 @@ final class LeaseKeeping {
             }
             case Acquisition.OtherStandbys() ->
                 turn.holding = turn.holding.refused(
-                        "the old leader has had other standbys since they were counted", turn.in(STALE_RETRY));
+                        "the synchronous standby set of the old primary has changed since it was fenced",
+                        turn.in(STALE_RETRY));
             case Acquisition.StaleEpoch(var recorded) -> {
                 end(turn);
                 turn.holding = turn.holding.refused(
-                        "epoch %s is over: epoch %s is recorded in etcd".formatted(turn.pledge.accepted(), recorded),
+                        "epoch %s is stale: epoch %s is recorded in etcd".formatted(turn.pledge.accepted(), recorded),
                         turn.in(STALE_RETRY));
             }
             case Acquisition.Unknown(var why, var lease) -> {
-                turn.holding = turn.holding.refused("etcd does not answer: " + why, turn.in(UNKNOWN_RETRY));
+                turn.holding = turn.holding.refused("etcd is unreachable: " + why, turn.in(UNKNOWN_RETRY));
                 lease.ifPresent(perhaps -> turn.holding = turn.holding.unanswered(perhaps));
             }
         }
@@ -298,7 +299,7 @@ final class LeaseKeeping {
             case Renewal.Unknown(var why)
             when !turn.holding.confirmed() ->
                 turn.holding = turn.holding.refused(
-                        "etcd does not confirm the lease that was found: " + why, turn.holding.acquireNotBefore());
+                        "cannot confirm the previous agent's lease with etcd: " + why, turn.holding.acquireNotBefore());
             // What is left of authority stays, and the next keepalive comes in its turn.
             case Renewal.Unknown _ -> {}
         }
@@ -335,7 +336,8 @@ final class LeaseKeeping {
             case Recording.NotRecorded(var standbys)
             when isOfALaterLeader(turn, standbys) -> {
                 end(turn);
-                turn.holding = turn.holding.refused("the leader key was lost: another leads", turn.now);
+                turn.holding =
+                        turn.holding.refused("the leader key was lost: etcd has a primary of a later epoch", turn.now);
             }
             case Recording.NotRecorded(var standbys) -> {
                 Acknowledgements.readFromEtcd(turn, standbys);
@@ -361,7 +363,7 @@ final class LeaseKeeping {
                 end(turn);
                 if (turn.isToLead()) {
                     turn.holding = turn.holding.refused(
-                            "PostgreSQL has served nobody for long, so another may take the leader key",
+                            "released the leader key because PostgreSQL was unavailable for too long",
                             turn.in(turn.config.lease().ttl()));
                 }
             }

@@ -174,11 +174,16 @@ final class Orders {
                     turn,
                     channel,
                     Optional.of(operation),
-                    "epoch %s is not the one of the assignment, %s".formatted(perform.epoch(), turn.pledge.accepted()));
+                    "the task is for epoch %s, but this agent is at epoch %s"
+                            .formatted(perform.epoch(), turn.pledge.accepted()));
         } else if (Archiving.jobOf(perform).isPresent()) {
             Archiving.order(turn, operation, Archiving.jobOf(perform).get());
         } else if (!Errands.offer(turn, operation, perform.work())) {
-            reject(turn, channel, Optional.of(operation), "too many works wait already");
+            reject(
+                    turn,
+                    channel,
+                    Optional.of(operation),
+                    "the task queue is full; retry when earlier tasks have finished");
         }
     }
 

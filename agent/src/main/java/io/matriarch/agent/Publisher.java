@@ -117,7 +117,7 @@ final class Publisher {
         if (taken) {
             seenEpochSeconds = clock.instant().getEpochSecond();
         } else {
-            LOG.debug("etcd did not take the member's key");
+            LOG.debug("cannot write the member key to etcd");
         }
         if (taken != heard) {
             heard = taken;
@@ -160,7 +160,7 @@ final class Publisher {
             }
             historyOf = Optional.of(new HistoryOf(timeline, leads));
         } catch (IOException unreadable) {
-            LOG.debug("the history of timeline {} cannot be read: {}", timeline, unreadable.getMessage());
+            LOG.debug("cannot read the history file of timeline {}: {}", timeline, unreadable.getMessage());
         }
     }
 }

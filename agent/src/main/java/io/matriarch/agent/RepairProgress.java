@@ -116,8 +116,9 @@ final class RepairProgress {
             var again = turn.server.isUp() && turn.now - turn.server.sinceNanos() < STABLE.toNanos();
             turn.repair = again && turn.repair.failures() > 0
                     ? turn.repair.failed(
-                            "PostgreSQL ended by itself", afterBackoff(turn, turn.repair.failures(), LONGEST_BACKOFF))
-                    : Repair.none(turn.now).failed("PostgreSQL ended by itself", turn.now);
+                            "PostgreSQL exited unexpectedly",
+                            afterBackoff(turn, turn.repair.failures(), LONGEST_BACKOFF))
+                    : Repair.none(turn.now).failed("PostgreSQL exited unexpectedly", turn.now);
             var hasRoom = Shortages.of(turn.server.seen()).isEmpty();
             if (turn.repair.failures() == HOPELESS && hasRoom && !turn.isToLead()) {
                 turn.repair = turn.repair.onlyAClone(true);

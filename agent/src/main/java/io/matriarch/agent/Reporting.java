@@ -76,7 +76,7 @@ final class Reporting {
             if (saved.onDisk()) {
                 turn.saved = saving.pledge();
             } else {
-                turn.blockedBy("the pledge cannot be written to disk");
+                turn.blockedBy("cannot write the agent state file (state.json)");
             }
         });
     }
@@ -315,13 +315,13 @@ final class Reporting {
             case ServerWork.Rewind _ -> Optional.of("rewind");
             case ServerWork.Promote _ -> Optional.of("promote");
             case ServerWork.Detach _ -> Optional.of("detach");
-            case ServerWork.Count _ -> Optional.of("count acknowledgements");
+            case ServerWork.Count _ -> Optional.of("set synchronous standbys");
             case ServerWork.Stop _ -> Optional.of("stop");
             case ServerWork.Checkpoint _ -> Optional.of("checkpoint");
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ -> Optional.of("start");
             case ServerWork.Converge _ -> Optional.of("converge");
             case ServerWork.DeleteData _ -> Optional.of("delete data");
-            case ServerWork.TakeRestored _ -> Optional.of("take the restored data");
+            case ServerWork.TakeRestored _ -> Optional.of("switch to restored data");
             case ServerWork.Adopt _,
                     ServerWork.Inspect _,
                     ServerWork.Follow _,
@@ -406,7 +406,7 @@ final class Reporting {
                         Optional.empty(),
                         List.of(),
                         data.map(DataDirectory.Present::version),
-                        turn.server.crashed() ? Optional.of("PostgreSQL ended by itself") : Optional.empty())
+                        turn.server.crashed() ? Optional.of("PostgreSQL exited unexpectedly") : Optional.empty())
                 .with(turn.server.seen().supplies().disks());
     }
 }

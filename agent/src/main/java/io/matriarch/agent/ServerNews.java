@@ -34,7 +34,7 @@ final class ServerNews {
             d.exitHeard = true;
             d.doomed |= crashed;
             d.crashed |= crashed;
-            d.seen = crashed ? d.seen.failed("its main process has ended") : d.seen;
+            d.seen = crashed ? d.seen.failed("the postmaster has exited") : d.seen;
         });
         if (!crashed) {
             Reporting.pollNow(turn);

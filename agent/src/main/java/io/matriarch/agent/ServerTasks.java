@@ -3,7 +3,6 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -114,7 +113,7 @@ final class ServerTasks {
         return switch (outcome) {
             case Outcome.Done() -> Optional.empty();
             case Outcome.Failed(var why) -> Optional.of(why);
-            case Outcome.TimedOut(var what) -> Optional.of("no end in time: " + what);
+            case Outcome.TimedOut(var what) -> Optional.of("timed out: " + what);
         };
     }
 
@@ -124,9 +123,27 @@ final class ServerTasks {
     }
 
     private static String describe(ServerWork work) {
-        return work.getClass()
-                .getSimpleName()
-                .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
-                .toLowerCase(Locale.ROOT);
+        return switch (work) {
+            case ServerWork.Adopt _ -> "checking for a running PostgreSQL";
+            case ServerWork.Inspect _ -> "inspecting the data directory";
+            case ServerWork.Initialize _ -> "initdb";
+            case ServerWork.StartPrimary _ -> "start as primary";
+            case ServerWork.StartStandby _, ServerWork.StartAlone _ -> "start as standby";
+            case ServerWork.Promote _ -> "promotion";
+            case ServerWork.Follow _ -> "changing the upstream";
+            case ServerWork.Detach _ -> "detaching from the upstream";
+            case ServerWork.Count _ -> "setting synchronous_standby_names";
+            case ServerWork.Stop _ -> "shutdown";
+            case ServerWork.Clone _ -> "clone";
+            case ServerWork.Rewind _ -> "rewind";
+            case ServerWork.CheckFit _ -> "comparing timeline histories";
+            case ServerWork.FindEndOfWal _ -> "finding the end of WAL";
+            case ServerWork.Converge _ -> "applying roles, databases and slots";
+            case ServerWork.Checkpoint _ -> "checkpoint";
+            case ServerWork.TakeRestored _ -> "switching to the restored data";
+            case ServerWork.DiscardReplaced _ -> "deleting the replaced data directory";
+            case ServerWork.DeleteData _ -> "deleting the data directory";
+            case ServerWork.Reconfigure _ -> "applying the configuration";
+        };
     }
 }

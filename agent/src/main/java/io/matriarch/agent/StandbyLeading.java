@@ -34,7 +34,7 @@ final class StandbyLeading {
             return;
         }
         if (goal.mayInitialize() && hasDataOfItsOwn(turn)) {
-            turn.blockedBy("the data directory is that of a primary, and a standby cluster is built from nothing");
+            turn.blockedBy("the data directory is that of a primary; a standby cluster needs an empty one");
             return;
         }
         var held = LeaseKeeping.isHeldFor(turn, goal);

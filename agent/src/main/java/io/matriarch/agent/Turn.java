@@ -167,7 +167,7 @@ final class Turn {
         }
         toBeGuarded = true;
         if (guarded.isEmpty()) {
-            obstacle = Optional.of("no deadman guards PostgreSQL yet, so it may not accept writes");
+            obstacle = Optional.of("waiting for the watchdog process before accepting writes");
         }
         return guarded.isPresent();
     }
@@ -363,13 +363,13 @@ final class Turn {
             throw new IllegalStateException(work + " while " + duty);
         }
         if (work.givesWrites() && !hasAuthorityFor(pledge.accepted())) {
-            throw new IllegalStateException(work + " without authority for epoch " + pledge.accepted());
+            throw new IllegalStateException(work + " without a valid lease for epoch " + pledge.accepted());
         }
         if (work.givesWrites() && isToCount() && !countsAsRecorded()) {
-            throw new IllegalStateException(work + " without the acknowledgements of epoch " + pledge.accepted());
+            throw new IllegalStateException(work + " without the synchronous standbys of epoch " + pledge.accepted());
         }
         if (work.givesWrites() && guarded.isEmpty()) {
-            throw new IllegalStateException(work + " without a deadman");
+            throw new IllegalStateException(work + " without a watchdog process");
         }
         var id = nextId();
         ServerTasks.began(this, id, work);

@@ -156,7 +156,7 @@ class AgentDeciderTest {
                 .told(leadNotBefore(2, 2000))
                 .settles();
         assertThat(world.works()).isEmpty();
-        assertThat(world.report().obstacle()).contains("waits for WAL up to 0/7D0, has 0/3E8");
+        assertThat(world.report().obstacle()).contains("waiting for WAL up to 0/7D0 before promotion; received: 0/3E8");
         world.position = new Lsn(2000);
         world.runs(Duration.ofMillis(30));
         assertThat(world.works()).startsWith("Acquire 2", "Count", "Promote");
@@ -182,7 +182,7 @@ class AgentDeciderTest {
         for (var goal : java.util.List.of(lead(1), follow(1))) {
             var world = new AgentWorld().stopped(foreign).attached().told(goal).settles();
             assertThat(world.works()).isEmpty();
-            assertThat(world.report().obstacle().orElseThrow()).contains("another system");
+            assertThat(world.report().obstacle().orElseThrow()).contains("different system identifier");
         }
     }
 
@@ -214,7 +214,7 @@ class AgentDeciderTest {
                 .told(leadNotBefore(2, 2000))
                 .settles();
         assertThat(world.works()).doesNotContain("Acquire 2", "StartPrimary");
-        assertThat(world.report().obstacle()).contains("lacks WAL up to 0/7D0");
+        assertThat(world.report().obstacle()).contains("cannot become primary: missing WAL up to 0/7D0");
     }
 
     @Test
@@ -299,7 +299,7 @@ class AgentDeciderTest {
         world.told(lead(4)).runs(Duration.ofSeconds(3));
         assertThat(world.works()).isEmpty();
         assertThat(world.report().accepted()).isEqualTo(Epoch.NONE);
-        assertThat(world.report().obstacle()).contains("the pledge cannot be written to disk");
+        assertThat(world.report().obstacle()).contains("cannot write the agent state file (state.json)");
         world.diskWorks = true;
         world.runs(Duration.ofSeconds(1));
         assertThat(world.works()).contains("StartPrimary");

@@ -240,7 +240,7 @@ class AgentIT {
         agent.terminateAgent();
         assertThat(agent.accepts("SELECT 1")).isTrue();
         assertThat(agent.story())
-                .contains("holds the key of epoch 1")
+                .contains("holds the leader key of epoch 1")
                 .doesNotContain("of-the-superuser", "of-the-replicator");
     }
 

@@ -23,7 +23,7 @@ class AgentStoryTest {
     void saysWhyTheLeaderKeyWasNotTaken() {
         var asked = new LeaseCall.Acquire(new Epoch(5));
         assertThat(AgentStory.of(asked, new LeaseAnswer.Acquired(new Acquisition.HeldBy("pg-test-1"))))
-                .isEqualTo("the leader key, for epoch 5: not taken, pg-test-1 holds it");
+                .isEqualTo("acquiring leader key, epoch 5: refused, held by pg-test-1");
     }
 
     @Test
@@ -33,6 +33,6 @@ class AgentStoryTest {
         assertThat(AgentStory.complaint(new WorkResult.Plain(new Outcome.Failed("no space left"))))
                 .contains("failed: no space left");
         assertThat(AgentStory.complaint(new WorkResult.Plain(new Outcome.TimedOut("pg_rewind"))))
-                .contains("nobody knows whether it worked: pg_rewind");
+                .contains("timed out, outcome unknown: pg_rewind");
     }
 }

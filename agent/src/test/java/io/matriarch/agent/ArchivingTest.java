@@ -73,12 +73,12 @@ class ArchivingTest {
                 new AgentWorld().runningStandby().attached().told(follow(1)).settles());
         standby.told("op-1", 1, Work.BACKUP_FULL).settles();
         assertThat(failureOf(standby, "op-1"))
-                .hasValueSatisfying(why -> assertThat(why).contains("only a leader"));
+                .hasValueSatisfying(why -> assertThat(why).contains("needs a primary"));
 
         var without = new AgentWorld().attached().told(bootstrap(1)).settles();
         without.told("op-1", 1, Work.BACKUP_FULL).settles();
         assertThat(failureOf(without, "op-1"))
-                .hasValueSatisfying(why -> assertThat(why).contains("declares no backups"));
+                .hasValueSatisfying(why -> assertThat(why).contains("backups are not configured"));
     }
 
     @Test
@@ -111,6 +111,6 @@ class ArchivingTest {
                 .told("op-2", 1, Work.BACKUP_INCR)
                 .settles();
         assertThat(world.backups).hasSize(1);
-        assertThat(failureOf(world, "op-2")).contains("another backup is under way");
+        assertThat(failureOf(world, "op-2")).contains("another backup is in progress");
     }
 }

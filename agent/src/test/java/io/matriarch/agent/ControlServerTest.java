@@ -70,7 +70,8 @@ class ControlServerTest {
     void acceptsNothingBeforeHello() throws Exception {
         try (var channel = TestChannel.open(socket())) {
             channel.say(new ToAgent.RequestReport());
-            assertThat(channel.next()).contains(new FromAgent.Rejected(Optional.empty(), "say hello first"));
+            assertThat(channel.next())
+                    .contains(new FromAgent.Rejected(Optional.empty(), "the first message must be Hello"));
             channel.hello();
             assertThat(channel.next()).contains(WELCOME);
         }

@@ -108,7 +108,7 @@ class ErrandsTest {
     void neverMakeALeaderAnew() {
         var world = leader().told("op-1", 1, Work.REINIT).settles();
         assertThat(world.works()).isEmpty();
-        assertThat(failureOf(world, "op-1")).contains("only a standby can be made anew");
+        assertThat(failureOf(world, "op-1")).contains("only a standby can be reinitialized");
     }
 
     @Test
@@ -170,6 +170,6 @@ class ErrandsTest {
         assertThat(failureOf(world, "op-1")).contains("no");
         var stuck = standby();
         stuck.told(follow(2, false)).told("op-2", 2, Work.REINIT).runs(Duration.ofSeconds(1));
-        assertThat(failureOf(stuck, "op-2")).contains("there is no leader to copy now");
+        assertThat(failureOf(stuck, "op-2")).contains("there is no primary to clone from");
     }
 }

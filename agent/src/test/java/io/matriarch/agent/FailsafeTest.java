@@ -169,7 +169,7 @@ class FailsafeTest {
         assertThat(world.report().appeal()).contains(appeal(2));
         world.told(lead(3)).runs(BINDS.minus(Duration.ofSeconds(1)));
         assertThat(world.works()).isEmpty();
-        assertThat(world.report().obstacle().orElseThrow()).contains("promised");
+        assertThat(world.report().obstacle().orElseThrow()).contains("failsafe acknowledgement");
         world.runs(Duration.ofSeconds(2));
         assertThat(world.works()).startsWith("Acquire 3");
         assertThat(world.isWritable()).isTrue();

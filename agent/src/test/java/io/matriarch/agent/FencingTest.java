@@ -360,7 +360,7 @@ class FencingTest {
         world.runs(Duration.ofSeconds(2));
         assertThat(world.works()).containsExactly("Acquire 1", "Count");
         assertThat(world.report().obstacle())
-                .hasValueSatisfying(why -> assertThat(why).contains("no deadman guards"));
+                .hasValueSatisfying(why -> assertThat(why).contains("waiting for the watchdog"));
 
         world.told(follow(2));
         world.deadmanAnswers = true;

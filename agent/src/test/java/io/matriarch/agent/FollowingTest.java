@@ -174,7 +174,7 @@ class FollowingTest {
         world.fit = new Fit.Unknown("no answer in time");
         world.told(follow(1)).runs(Duration.ofSeconds(2));
         assertThat(world.works()).hasSizeBetween(5, 10).allMatch("CheckFit"::equals);
-        assertThat(world.report().obstacle()).contains("the leader does not answer: no answer in time");
+        assertThat(world.report().obstacle()).contains("the upstream is unreachable: no answer in time");
         world.fit = new Fit.CanStream();
         world.runs(Duration.ofSeconds(1));
         assertThat(world.works()).containsSequence("CheckFit", "Follow");
@@ -541,7 +541,7 @@ class FollowingTest {
         world.fit = new Fit.Unknown("no route");
         world.told(follow(2)).runs(Duration.ofSeconds(20));
         assertThat(world.works()).isNotEmpty().allMatch("CheckFit"::equals);
-        assertThat(world.report().obstacle()).contains("the leader does not answer: no route");
+        assertThat(world.report().obstacle()).contains("the upstream is unreachable: no route");
     }
 
     @Test

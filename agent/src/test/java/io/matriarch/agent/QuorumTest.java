@@ -72,7 +72,8 @@ class QuorumTest {
         world.records = false;
         world.forgetsActions().told(leadCounting(2, BOTH)).runs(Duration.ofSeconds(30));
         assertThat(world.works()).isNotEmpty().allMatch(work -> work.startsWith("Record"));
-        assertThat(world.report().obstacle()).contains("etcd does not say whose acknowledgements count in epoch 2");
+        assertThat(world.report().obstacle())
+                .contains("the synchronous standby set is not available from etcd for epoch 2");
 
         world.records = true;
         world.runs(Duration.ofSeconds(5));
@@ -103,7 +104,8 @@ class QuorumTest {
         world.attached().told(leadCounting(2, ONE, Optional.of(11L)));
         world.runs(Duration.ofSeconds(30));
         assertThat(world.isWritable()).isFalse();
-        assertThat(world.report().obstacle()).contains("the old leader has had other standbys since they were counted");
+        assertThat(world.report().obstacle())
+                .contains("the synchronous standby set of the old primary has changed since it was fenced");
     }
 
     @Test

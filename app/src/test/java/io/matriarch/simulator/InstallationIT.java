@@ -331,10 +331,10 @@ final class InstallationIT {
         freeze.addAll(hanging);
         assertThat(new ProcessBuilder(freeze).start().waitFor()).isZero();
 
-        eventually(() -> demo.run("list", "pg-demo").out().contains("does not answer"));
+        eventually(() -> demo.run("list", "pg-demo").out().contains("does not respond"));
         eventually(() -> hanging.stream()
                 .noneMatch(process -> ProcessHandle.of(Long.parseLong(process)).isPresent()));
-        eventually(() -> !demo.run("list", "pg-demo").out().contains("does not answer"));
+        eventually(() -> !demo.run("list", "pg-demo").out().contains("does not respond"));
         assertThat(psql("SELECT 1", "host=" + leader(demo).path("host").asText() + " port=5433"))
                 .isEqualTo("1");
         assertThat(leader(demo).path("instance").asText()).isEqualTo(instance);

@@ -114,7 +114,7 @@ final class EtcdCalls {
                     @Override
                     public void onCompleted() {
                         remaining.completeExceptionally(Status.UNAVAILABLE
-                                .withDescription("keepalive ended without an answer")
+                                .withDescription("the keepalive stream closed without a response")
                                 .asRuntimeException());
                     }
                 });

@@ -70,7 +70,8 @@ final class EtcdChannels implements AutoCloseable {
                 failures.add(member + ": " + why);
             }
         }
-        return new EtcdReply.Silence<>(failures.isEmpty() ? "no time left to ask" : String.join("; ", failures));
+        return new EtcdReply.Silence<>(
+                failures.isEmpty() ? "timed out before any endpoint was tried" : String.join("; ", failures));
     }
 
     /** A channel to the member that answered last, for a stream, which its owner must cancel. */

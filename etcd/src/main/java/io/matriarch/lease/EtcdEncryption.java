@@ -21,8 +21,7 @@ final class EtcdEncryption {
     static SslContext of(EtcdAccess access) {
         var context = GrpcSslContexts.forClient();
         access.authorities()
-                .ifPresent(
-                        pem -> part("the certificates of who signs for etcd", () -> context.trustManager(stream(pem))));
+                .ifPresent(pem -> part("the CA certificates for etcd", () -> context.trustManager(stream(pem))));
         access.identity()
                 .ifPresent(own -> part(
                         "the client certificate and its key",
@@ -31,7 +30,7 @@ final class EtcdEncryption {
         try {
             return context.build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("etcd cannot be spoken to by TLS: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot set up TLS for etcd: " + e.getMessage(), e);
         }
     }
 

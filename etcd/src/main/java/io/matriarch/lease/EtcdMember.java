@@ -108,7 +108,7 @@ final class EtcdMember {
     private void answered() {
         if (failing) {
             failing = false;
-            LOG.info("etcd at {} answers again", endpoint);
+            LOG.info("etcd at {} is available again", endpoint);
         }
     }
 
@@ -123,7 +123,7 @@ final class EtcdMember {
             LOG.warn(
                     "etcd at {} {}: {}",
                     endpoint,
-                    why.equals(EtcdSpace.NOSPACE) ? "takes no writes" : "does not answer",
+                    why.equals(EtcdSpace.NOSPACE) ? "rejects writes" : "is unreachable",
                     why);
         }
     }
@@ -139,7 +139,7 @@ final class EtcdMember {
         var cause = status.getCause();
         var description = cause != null && cause.getMessage() != null ? cause.getMessage() : status.getDescription();
         return switch (status.getCode()) {
-            case DEADLINE_EXCEEDED -> "no answer in time";
+            case DEADLINE_EXCEEDED -> "timed out";
             case RESOURCE_EXHAUSTED ->
                 String.valueOf(description).contains("database space exceeded")
                         ? EtcdSpace.NOSPACE

@@ -21,7 +21,7 @@ public record EtcdSpace(long usedBytes, long revision, boolean noSpace) {
     public Optional<String> warning(long quotaBytes) {
         if (noSpace) {
             return Optional.of("etcd has raised its " + NOSPACE
-                    + " and takes no writes, so no failover is possible: run etcdctl compact, defrag and alarm disarm");
+                    + " and rejects writes, so no failover is possible: run etcdctl compact, defrag and alarm disarm");
         }
         // In steps of 10 %, so that the text does not change with every write.
         return Optional.of(

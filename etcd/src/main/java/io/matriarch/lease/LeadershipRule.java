@@ -27,7 +27,7 @@ final class LeadershipRule {
      */
     static Verdict mayTake(LeaderSnapshot seen, String self, Epoch epoch, Optional<Long> revokedAt) {
         if (seen.recorded().isEmpty()) {
-            return new Verdict.MayNot(new LeaderLease.Acquisition.Unknown("the epoch key cannot be read"));
+            return new Verdict.MayNot(new LeaderLease.Acquisition.Unknown("cannot parse the epoch key"));
         }
         var recorded = seen.recorded().get();
         if (epoch.isBefore(recorded.epoch())
@@ -102,18 +102,18 @@ final class LeadershipRule {
             return new LeaderLease.Renewal.Forgotten("etcd has lost the record of epoch " + lease.epoch());
         }
         if (remaining <= 0) {
-            return new LeaderLease.Renewal.Lost("the lease has run out");
+            return new LeaderLease.Renewal.Lost("the lease has expired");
         }
         if (!seen.isLedBy(self, lease.leaseId())) {
             return new LeaderLease.Renewal.Lost(seen.leader()
                     .map(holder -> holder.value().equals(self)
-                            ? "the leader key is bound to another lease of ours"
+                            ? "the leader key is attached to another lease of this instance"
                             : "the leader key is held by " + holder.value())
-                    .orElse("the leader key is gone"));
+                    .orElse("the leader key no longer exists"));
         }
         var recorded = seen.recorded();
         if (recorded.isPresent() && lease.epoch().isBefore(recorded.get().epoch())) {
-            return new LeaderLease.Renewal.Lost("epoch " + recorded.get().epoch() + " was taken by "
+            return new LeaderLease.Renewal.Lost("epoch " + recorded.get().epoch() + " was acquired by "
                     + recorded.get().takenBy());
         }
         return new LeaderLease.Renewal.Renewed(Duration.ofSeconds(remaining), seen.storedStandbys());
@@ -123,7 +123,7 @@ final class LeadershipRule {
     static LeaderWatch.LeaderKey observed(LeaderSnapshot seen) {
         var recorded = seen.recorded();
         if (recorded.isEmpty()) {
-            return new LeaderWatch.LeaderKey.Unknown("the epoch key cannot be read");
+            return new LeaderWatch.LeaderKey.Unknown("cannot parse the epoch key");
         }
         var epoch = recorded.get().epoch();
         return seen.leader()

@@ -125,7 +125,7 @@ public final class LeaseProtocol {
         }
         if (round == ROUNDS) {
             spares.add(lease.leaseId());
-            return end(new Acquisition.Unknown("the keys kept changing"));
+            return end(new Acquisition.Unknown("the keys were modified concurrently on every attempt"));
         }
         return take(seen, lease, claim, round + 1);
     }

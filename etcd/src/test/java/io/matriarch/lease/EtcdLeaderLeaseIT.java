@@ -145,9 +145,9 @@ class EtcdLeaderLeaseIT {
         assertThat(two.acquire(new Epoch(2), TTL, PATIENCE)).isEqualTo(new Acquisition.HeldBy("pg-test-1"));
 
         etcd.ctl("put", "/pg/pg-test/epoch", "3 pg-test-2");
-        assertThat(one.renew(held, PATIENCE)).isEqualTo(new Renewal.Lost("epoch 3 was taken by pg-test-2"));
+        assertThat(one.renew(held, PATIENCE)).isEqualTo(new Renewal.Lost("epoch 3 was acquired by pg-test-2"));
         etcd.ctl("del", "/pg/pg-test/leader");
-        assertThat(one.renew(held, PATIENCE)).isEqualTo(new Renewal.Lost("the leader key is gone"));
+        assertThat(one.renew(held, PATIENCE)).isEqualTo(new Renewal.Lost("the leader key no longer exists"));
     }
 
     @Test

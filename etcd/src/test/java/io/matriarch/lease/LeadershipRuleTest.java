@@ -111,7 +111,7 @@ class LeadershipRuleTest {
     @Test
     void anUnreadableEpochLetsNobodyIn() {
         assertThat(mayTake(nobodyLeadsAfter("five"), 6))
-                .isEqualTo(new Verdict.MayNot(new Acquisition.Unknown("the epoch key cannot be read")));
+                .isEqualTo(new Verdict.MayNot(new Acquisition.Unknown("cannot parse the epoch key")));
     }
 
     @Test
@@ -123,13 +123,14 @@ class LeadershipRuleTest {
     @Test
     void authorityIsLostWithTheLeaseTheKeyOrTheEpoch() {
         assertThat(renewal(ledBy("pg-test-1", 77, "5 pg-test-1"), 0)).isInstanceOf(Renewal.Lost.class);
-        assertThat(renewal(nobodyLeadsAfter("5 pg-test-1"), 10)).isEqualTo(new Renewal.Lost("the leader key is gone"));
+        assertThat(renewal(nobodyLeadsAfter("5 pg-test-1"), 10))
+                .isEqualTo(new Renewal.Lost("the leader key no longer exists"));
         assertThat(renewal(ledBy("pg-test-2", 78, "6 pg-test-2"), 10))
                 .isEqualTo(new Renewal.Lost("the leader key is held by pg-test-2"));
         assertThat(renewal(ledBy("pg-test-1", 78, "5 pg-test-1"), 10))
-                .isEqualTo(new Renewal.Lost("the leader key is bound to another lease of ours"));
+                .isEqualTo(new Renewal.Lost("the leader key is attached to another lease of this instance"));
         assertThat(renewal(ledBy("pg-test-1", 77, "6 pg-test-2"), 10))
-                .isEqualTo(new Renewal.Lost("epoch 6 was taken by pg-test-2"));
+                .isEqualTo(new Renewal.Lost("epoch 6 was acquired by pg-test-2"));
     }
 
     @Test

@@ -20,15 +20,15 @@ final class Figures {
     synchronized void sent(String source, int lines, int bytes) {
         add("promtail_sent_entries_total", "Lines that Loki has accepted", source, lines);
         add("promtail_sent_bytes_total", "Bytes of requests that Loki has accepted", source, bytes);
-        add("promtail_dropped_entries_total", "Lines that Loki has refused for good", source, 0);
+        add("promtail_dropped_entries_total", "Lines that Loki has permanently rejected", source, 0);
     }
 
     synchronized void dropped(String source, int lines) {
-        add("promtail_dropped_entries_total", "Lines that Loki has refused for good", source, lines);
+        add("promtail_dropped_entries_total", "Lines that Loki has permanently rejected", source, lines);
     }
 
     synchronized void unavailable(String source) {
-        add("promtail_request_failures_total", "Requests that Loki has not answered, or not now", source, 1);
+        add("promtail_request_failures_total", "Requests to Loki that failed and will be retried", source, 1);
     }
 
     private void add(String name, String help, String source, long count) {
@@ -43,7 +43,8 @@ final class Figures {
     synchronized String exposition(SortedMap<String, Long> sizes) {
         var text = new StringBuilder();
         if (!sizes.isEmpty()) {
-            text.append("# HELP promtail_file_bytes_total Size of a log.\n# TYPE promtail_file_bytes_total gauge\n");
+            text.append(
+                    "# HELP promtail_file_bytes_total Size of the log file in bytes.\n# TYPE promtail_file_bytes_total gauge\n");
             sizes.forEach(
                     (log, bytes) -> text.append("promtail_file_bytes_total{path=\"%s\"} %d\n".formatted(log, bytes)));
         }

@@ -63,7 +63,7 @@ public final class LogKeeper implements AutoCloseable {
                 }
             }
         } catch (IOException | DirectoryIteratorException failure) {
-            LOG.warn("a long log cannot be put aside: {}", failure.toString());
+            LOG.warn("cannot rotate a log file: {}", failure.toString());
         }
     }
 

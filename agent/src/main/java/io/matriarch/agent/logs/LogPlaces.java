@@ -39,7 +39,10 @@ final class LogPlaces {
                         AgentJson.read(Files.readString(file), Notes.class).places());
             }
         } catch (IOException | IllegalArgumentException unreadable) {
-            LOG.warn("logs are sent from their beginning, since {} cannot be read: {}", file, unreadable.getMessage());
+            LOG.warn(
+                    "cannot read the positions file {}, so logs are shipped from the beginning: {}",
+                    file,
+                    unreadable.getMessage());
         }
         return new LogPlaces(file, Collections.emptySortedMap());
     }

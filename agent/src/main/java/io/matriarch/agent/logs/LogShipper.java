@@ -32,7 +32,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class LogShipper implements AutoCloseable {
 
     private static final String LOGS = "logs";
-    private static final String METRICS = "metrics of logs";
+    private static final String METRICS = "log shipping metrics";
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
     /** While there is a backlog. With the size of a piece it limits what is read in a second. */
     private static final Duration BETWEEN_PIECES = Duration.ofMillis(50);
@@ -142,13 +142,14 @@ public final class LogShipper implements AutoCloseable {
                 next = piece.more() ? BETWEEN_PIECES : next;
             }
         } catch (IOException | DirectoryIteratorException failure) {
-            complaints.add("logs are not sent to Loki: " + failure.getMessage());
+            complaints.add("cannot ship logs to Loki: " + failure.getMessage());
             next = Collections.min(List.of(lastPause.multipliedBy(2), LONGEST_PAUSE));
         }
         try {
             places.note();
         } catch (IOException unwritable) {
-            complaints.add("logs will be sent again by the next agent: " + unwritable.getMessage());
+            complaints.add("cannot save the log positions, so lines will be shipped again after an agent restart: "
+                    + unwritable.getMessage());
         }
         troubles.tell(LOGS, complaints.stream().findFirst().or(() -> refusal));
         return next;
@@ -186,7 +187,7 @@ public final class LogShipper implements AutoCloseable {
             case Loki.Answer.Refused(var why) -> {
                 figures.dropped(log.source(), lines);
                 // Always the same words: this is logged when it changes, and that is sent too.
-                refusal = Optional.of("Loki refuses lines of logs: " + why);
+                refusal = Optional.of("Loki rejects log lines: " + why);
             }
             case Loki.Answer.Unavailable(var why) -> {
                 figures.unavailable(log.source());

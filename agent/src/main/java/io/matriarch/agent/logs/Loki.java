@@ -108,7 +108,7 @@ record Loki(String endpoint, Map<String, String> headers) {
     }
 
     private static Answer answer(int status) {
-        var why = "it answers " + status;
+        var why = "HTTP status " + status;
         if (status / 100 == 2) {
             return new Answer.Accepted();
         }

@@ -31,7 +31,7 @@ final class AccessChange {
             postmaster.signal(Signal.HUP);
             return checked;
         } catch (IOException e) {
-            return new Outcome.Failed("pg_hba.conf cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write pg_hba.conf: " + e.getMessage());
         }
     }
 
@@ -43,7 +43,8 @@ final class AccessChange {
         var answer = sql.ask(PATIENCE, AccessChange::mistakes);
         if (answer instanceof Sql.Answer.Value<String>(var mistakes) && !mistakes.isEmpty()) {
             installation.discardDeclaredAccess(settings);
-            return new Outcome.Failed("no declared access rule counts, since PostgreSQL refuses " + mistakes);
+            return new Outcome.Failed(
+                    "the declared pg_hba.conf rules are not applied, because PostgreSQL rejects " + mistakes);
         }
         return new Outcome.Done();
     }

@@ -87,7 +87,7 @@ record Apt(Commands commands, List<String> asRoot, Path log) implements PackageM
                 .toList();
         return switch (commands.run(command, patience)) {
             case Ran.Exited exited -> Optional.of(exited.errors()).filter(_ -> !exited.succeeded());
-            case Ran.TimedOut _ -> Optional.of("it was not done within %d minutes".formatted(patience.toMinutes()));
+            case Ran.TimedOut _ -> Optional.of("timed out after %d minutes".formatted(patience.toMinutes()));
             case Ran.NotStarted(var why) -> Optional.of(why);
         };
     }

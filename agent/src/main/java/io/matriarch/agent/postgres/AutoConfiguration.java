@@ -78,7 +78,7 @@ final class AutoConfiguration {
                 .toList();
         set = names(before, name -> !decided.contains(name));
         if (!decided.isEmpty()) {
-            LOG.warn("taken out of postgresql.auto.conf, for Matriarch decides it: {}", decided);
+            LOG.warn("removed parameters that Matriarch manages from postgresql.auto.conf: {}", decided);
             files.write(file, without(before, decided::contains));
         }
         return decided;

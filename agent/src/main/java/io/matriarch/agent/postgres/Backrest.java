@@ -111,7 +111,7 @@ public final class Backrest implements Backups {
                 Files.deleteIfExists(files.full());
             }
         } catch (IOException e) {
-            LOG.warn("whether WAL is archived cannot be changed: {}", e.toString());
+            LOG.warn("cannot suspend or resume WAL archiving: {}", e.toString());
         }
     }
 
@@ -135,9 +135,7 @@ public final class Backrest implements Backups {
                 .flatMap(BackupSpec::s3)
                 .flatMap(S3Spec::authorities)
                 .filter(file -> !Files.isReadable(Path.of(file)))
-                .map(
-                        "the repository of backups cannot be reached: %s (storage_ca_file) is not on this host"
-                                ::formatted);
+                .map("cannot reach the backup repository: %s (storage_ca_file) does not exist on this host"::formatted);
     }
 
     private boolean isReady(ServerSettings settings) {
@@ -150,7 +148,7 @@ public final class Backrest implements Backups {
         return switch (commands.run(words, LONGEST_LOOK)) {
             case Commands.Ran.Exited exited when exited.succeeded() -> parsed(exited.output());
             case Commands.Ran.Exited exited -> Stanza.troubled(errors(exited));
-            case Commands.Ran.TimedOut _ -> Stanza.troubled("the repository of backups does not answer");
+            case Commands.Ran.TimedOut _ -> Stanza.troubled("the backup repository timed out");
             case Commands.Ran.NotStarted(var why) -> Stanza.troubled(why);
         };
     }
@@ -176,12 +174,11 @@ public final class Backrest implements Backups {
     /** What the other one has there stays, but it can archive nothing any more: so it has to be gone, and not only elsewhere. */
     private Optional<String> takeOver(ServerSettings settings, SystemIdentifier other) {
         if (settings.former().filter(other::equals).isPresent()) {
-            LOG.info(
-                    "the repository has backups of the cluster that had this name before; they stay beside the new ones");
+            LOG.info("the repository has backups of an earlier cluster with this name; they are kept");
             return run(settings, "stanza-upgrade");
         }
         return Optional.of(
-                "the repository is that of another %s, system %s; if it is gone, run here, which keeps its backups: %s"
+                "the repository belongs to another cluster named %s (system identifier %s); if that cluster no longer exists, run on this host (its backups are kept): %s"
                         .formatted(
                                 settings.instance().cluster(),
                                 other,
@@ -194,7 +191,7 @@ public final class Backrest implements Backups {
         return switch (commands.run(words, LONGEST_LOOK)) {
             case Commands.Ran.Exited exited when exited.succeeded() -> Optional.empty();
             case Commands.Ran.Exited exited -> Optional.of(errors(exited));
-            case Commands.Ran.TimedOut _ -> Optional.of("the repository of backups does not answer");
+            case Commands.Ran.TimedOut _ -> Optional.of("the backup repository timed out");
             case Commands.Ran.NotStarted(var why) -> Optional.of(why);
         };
     }
@@ -235,7 +232,7 @@ public final class Backrest implements Backups {
                 UnarchivedWal.isArchived(file);
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("WAL that this server had not archived when it led cannot be archived: {}", e.toString());
+            LOG.warn("cannot archive the WAL left from this server's time as primary: {}", e.toString());
         }
     }
 
@@ -243,15 +240,15 @@ public final class Backrest implements Backups {
         try {
             goesOnFrom = UnarchivedWal.afterGap(home.data(), newest);
             goesOnFrom.ifPresent(first -> LOG.warn(
-                    "WAL after {} and before {} was never archived, and is gone: only a new backup can be restored from now on",
+                    "WAL between {} and {} was removed before it was archived, so recovery cannot pass this gap: take a new backup",
                     newest,
                     first));
             var owed = UnarchivedWal.handIn(home.data(), newest);
             if (!owed.isEmpty()) {
-                LOG.info("{} WAL files from {} on may not be archived yet", owed.size(), owed.getFirst());
+                LOG.info("{} WAL files starting at {} may not be archived yet", owed.size(), owed.getFirst());
             }
         } catch (IOException | UncheckedIOException unreadable) {
-            LOG.warn("WAL that the last leader had not archived cannot be found: {}", unreadable.toString());
+            LOG.warn("cannot find the WAL that the previous primary left unarchived: {}", unreadable.toString());
         }
     }
 
@@ -274,10 +271,10 @@ public final class Backrest implements Backups {
                 var row = statement.executeQuery(WAITING)) {
             row.next();
             if (row.getBoolean(1)) {
-                return Optional.of("no WAL is archived before PostgreSQL has been restarted (archive_mode)");
+                return Optional.of("WAL is not archived until PostgreSQL is restarted (archive_mode)");
             }
             return row.getBoolean(2)
-                    ? Optional.of("WAL cannot be archived: %d files wait".formatted(row.getLong(3)))
+                    ? Optional.of("WAL archiving is failing: %d files are pending".formatted(row.getLong(3)))
                     : Optional.empty();
         }
     }
@@ -311,12 +308,13 @@ public final class Backrest implements Backups {
         return switch (ran) {
             case Commands.Ran.Exited exited
             when exited.succeeded() -> {
-                LOG.info("took a {} backup", type.word());
+                LOG.info("completed {} backup", type.word());
                 goesOnFrom = Optional.empty();
                 yield new Outcome.Done();
             }
             case Commands.Ran.Exited exited -> new Outcome.Failed(errors(exited));
-            case Commands.Ran.TimedOut _ -> new Outcome.TimedOut("the backup took more than " + LONGEST_BACKUP);
+            case Commands.Ran.TimedOut _ ->
+                new Outcome.TimedOut("the backup took more than " + Durations.text(LONGEST_BACKUP));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
@@ -335,7 +333,9 @@ public final class Backrest implements Backups {
     private void archiveLatest(ServerSettings settings) {
         var ran = commands.run(files.command(settings, "--log-level-console=off", "check"), LONGEST_LOOK);
         if (!(ran instanceof Commands.Ran.Exited exited)) {
-            LOG.info("the latest WAL was not archived before the restore: {}", ran);
+            LOG.info(
+                    "the latest WAL was not archived before the restore: {}",
+                    ran instanceof Commands.Ran.NotStarted(var why) ? why : "pgbackrest check timed out");
         } else if (!exited.succeeded()) {
             LOG.info("the latest WAL was not archived before the restore: {}", errors(exited));
         }

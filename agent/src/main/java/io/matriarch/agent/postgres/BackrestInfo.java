@@ -34,7 +34,7 @@ final class BackrestInfo {
         try {
             document = MAPPER.readTree(json);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("pgbackrest info said no JSON", e);
+            throw new IllegalArgumentException("the output of pgbackrest info is not JSON", e);
         }
         var stanza = document.path(0);
         var archives = new ArrayList<Archive>();
@@ -88,7 +88,7 @@ final class BackrestInfo {
         return List.of(BackupType.values()).stream()
                 .filter(type -> type.word().equals(word))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("a backup of type " + word));
+                .orElseThrow(() -> new IllegalArgumentException("unknown backup type " + word));
     }
 
     /** Of the repository, which knows more than the stanza; pgBackRest before 2.32 speaks of the stanza only. */

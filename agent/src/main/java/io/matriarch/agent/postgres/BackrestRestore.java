@@ -119,7 +119,7 @@ final class BackrestRestore {
                 return outcome;
             }
             LOG.info(
-                    "there is no {} behind backup {}: trying the one before",
+                    "recovery target {} was not reached from backup {}: trying the previous backup",
                     restoration.target().sentence(),
                     backup.label());
             inVain.add(backup.label());
@@ -159,7 +159,7 @@ final class BackrestRestore {
             var free = Files.getFileStore(parent).getUsableSpace();
             if (free < backup.bytes() + SPARE_BYTES) {
                 return new Outcome.Failed(
-                        "no room for the restored data beside those in use: %d bytes needed, %d free in %s"
+                        "not enough disk space to restore next to the current data directory: %d bytes needed, %d free in %s"
                                 .formatted(backup.bytes() + SPARE_BYTES, free, parent));
             }
             var contents = contents(cluster, backup);
@@ -192,7 +192,7 @@ final class BackrestRestore {
             }
             return outcome;
         } catch (IOException e) {
-            return new Outcome.Failed("the restored data cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write the restored data: " + e.getMessage());
         }
     }
 
@@ -210,7 +210,7 @@ final class BackrestRestore {
                         leader.history().passes(kept.timeline(), kept.backup().to()))
                 .findFirst();
         if (newest.isEmpty()) {
-            return new Outcome.Failed("the repository here has no backup on the primary's timeline history");
+            return new Outcome.Failed("the repository has no backup in the primary's timeline history");
         }
         var backup = newest.get().backup();
         var timeline = newest.get().timeline();
@@ -219,7 +219,7 @@ final class BackrestRestore {
             return outcome;
         }
         var segmentBytes = ControlBytes.read(fresh.resolve("global/pg_control"))
-                .orElseThrow(() -> new IOException("the backup's pg_control cannot be read"))
+                .orElseThrow(() -> new IOException("cannot read the backup's pg_control"))
                 .segmentBytes();
         var names = new ArrayList<String>();
         for (var segment = backup.from().value() / segmentBytes;
@@ -239,7 +239,7 @@ final class BackrestRestore {
                     fresh.resolve("pg_wal").resolve(name).toString());
             if (!(commands.run(words, QUESTION) instanceof Commands.Ran.Exited exited && exited.succeeded())) {
                 return new Outcome.Failed(
-                        "%s of backup %s cannot be fetched from the archive".formatted(name, backup.label()));
+                        "cannot fetch %s of backup %s from the archive".formatted(name, backup.label()));
             }
         }
         LOG.info("restored backup {} as a replica", backup.label());
@@ -253,7 +253,7 @@ final class BackrestRestore {
         var words = backrest.command(
                 cluster, "--output=json", "--log-level-console=off", "--set=" + backup.label(), "info");
         if (!(commands.run(words, QUESTION) instanceof Commands.Ran.Exited exited && exited.succeeded())) {
-            throw new IOException("the manifest of backup %s cannot be read".formatted(backup.label()));
+            throw new IOException("cannot read the manifest of backup %s".formatted(backup.label()));
         }
         var stanza = new ObjectMapper().readTree(exited.output()).path(0);
         var major = 0;
@@ -303,7 +303,8 @@ final class BackrestRestore {
         return switch (ran) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(Backrest.errors(exited));
-            case Commands.Ran.TimedOut _ -> new Outcome.Failed("copying the backup took more than " + LONGEST);
+            case Commands.Ran.TimedOut _ ->
+                new Outcome.Failed("pgbackrest restore took more than " + Durations.text(LONGEST));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
@@ -336,7 +337,8 @@ final class BackrestRestore {
                 Integer.parseInt(Files.readString(target.resolve("PG_VERSION")).strip());
         if (!(Programs.find(home.binDirectories(), Optional.of(version))
                 instanceof Programs.Search.Found(var programs))) {
-            return new Outcome.Failed("the backup is of PostgreSQL %d, which is not installed here".formatted(version));
+            return new Outcome.Failed(
+                    "the backup needs PostgreSQL %d, which is not installed on this host".formatted(version));
         }
         var words = new ArrayList<>(List.of(programs.of("postgres").toString(), "--single", "-D", target.toString()));
         ALONE.forEach(setting -> words.addAll(List.of("-c", setting)));
@@ -362,7 +364,7 @@ final class BackrestRestore {
             case Commands.Ran.Exited exited
             when exited.succeeded() && !Files.exists(target.resolve("recovery.signal")) -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(whyNotRecovered(exited));
-            case Commands.Ran.TimedOut _ -> new Outcome.Failed("recovery took more than " + LONGEST);
+            case Commands.Ran.TimedOut _ -> new Outcome.Failed("recovery took more than " + Durations.text(LONGEST));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }

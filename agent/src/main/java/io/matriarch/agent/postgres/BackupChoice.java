@@ -55,11 +55,11 @@ sealed interface BackupChoice {
                                 .isEmpty())
                         .<BackupChoice>map(kept -> new Found(kept.backup()))
                         .findFirst()
-                        .orElseGet(() -> new None("no backup of %s in the repository here leads to %s"
+                        .orElseGet(() -> new None("no backup of %s in this host's repository can be recovered to %s"
                                 .formatted(cluster, restoration.sentence())));
             }
         }
-        var none = "the repository here has no backup of " + cluster;
+        var none = "this host's repository has no backup of " + cluster;
         var any = archives.stream().anyMatch(archive -> !archive.backups().isEmpty());
         return new None(any ? none + " from before " + restoration.target().sentence() : none);
     }
@@ -68,8 +68,8 @@ sealed interface BackupChoice {
         return labelled(label, archives)
                 .<BackupChoice>map(Found::new)
                 .orElseGet(() -> new None((labelled(label, stanza.archives()).isPresent()
-                                ? "backup %s is of a former %s: only a cluster that is built anew can begin with it (pg_pitr)"
-                                : "the repository here has no backup %s of %s")
+                                ? "backup %s belongs to an earlier cluster named %s: restore it into a new cluster (pg_pitr)"
+                                : "this host's repository has no backup %s of %s")
                         .formatted(label, cluster)));
     }
 

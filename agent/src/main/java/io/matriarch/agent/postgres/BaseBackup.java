@@ -53,7 +53,7 @@ final class BaseBackup {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
             case Commands.Ran.TimedOut(var program) ->
-                new Outcome.TimedOut(program + " made no progress for " + LONGEST_IDLE);
+                new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }

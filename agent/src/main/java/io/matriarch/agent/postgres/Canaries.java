@@ -41,7 +41,7 @@ final class Canaries implements AutoCloseable {
         try (var statement = connection.createStatement()) {
             statement.execute("SET synchronous_commit = " + waits);
             if (names.isPresent() && !countedBy(statement).equals(names.get())) {
-                return new Outcome.Failed("PostgreSQL counts by others");
+                return new Outcome.Failed("synchronous_standby_names differs from the expected value");
             }
             statement.execute("SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', '')");
             // A wait for standbys that was cancelled is a success with a warning.

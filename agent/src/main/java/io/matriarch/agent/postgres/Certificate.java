@@ -75,7 +75,7 @@ public final class Certificate {
         if (commands.run(words, PATIENCE) instanceof Ran.Exited exited && exited.succeeded()) {
             files.rename(unfinished, certificate);
         } else {
-            LOG.warn("clients cannot encrypt: openssl has made no certificate");
+            LOG.warn("TLS is unavailable to clients: openssl did not create a certificate");
         }
     }
 }

@@ -92,7 +92,7 @@ final class Comparison {
                     ? new Fit.BlocksCommits()
                     : kept;
         } catch (IOException e) {
-            return new Fit.Unknown("the data directory here cannot be read: " + e.getMessage());
+            return new Fit.Unknown("cannot read the local data directory: " + e.getMessage());
         }
     }
 
@@ -100,7 +100,7 @@ final class Comparison {
         try {
             return wal.past(report);
         } catch (IOException e) {
-            LOG.warn("the timeline history and WAL of this data directory cannot be read: {}", e.getMessage());
+            LOG.warn("cannot read the timeline history and WAL of the data directory: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -122,7 +122,7 @@ final class Comparison {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("which WAL recovery needs cannot be told: {}", e.getMessage());
+            LOG.debug("cannot determine which WAL recovery needs: {}", e.getMessage());
         }
         return new Fit.Untold(recovery.hasAdvanced());
     }
@@ -194,7 +194,7 @@ final class Comparison {
     private static void reserve(Upstream leader, LeaderHistory history, String slot) {
         var answer = history.reserve(slot);
         if (!(answer instanceof Sql.Answer.Value<Boolean>)) {
-            LOG.warn("no slot could be reserved on {}: {}", leader.instance(), answer.problem());
+            LOG.warn("cannot create a replication slot on {}: {}", leader.instance(), answer.problem());
         }
     }
 }

@@ -46,7 +46,7 @@ record ControlFile(
      */
     static ControlFile parse(String output) {
         if (output.contains("CRC checksum does not match")) {
-            throw new IllegalArgumentException("pg_control is damaged: its checksum is wrong");
+            throw new IllegalArgumentException("pg_control is corrupt: checksum mismatch");
         }
         var fields = new TreeMap<String, String>();
         for (var line : output.lines().toList()) {

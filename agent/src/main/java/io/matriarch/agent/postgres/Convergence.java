@@ -86,8 +86,9 @@ final class Convergence {
             case Sql.Answer.TimedOut<List<Shortfall>>() ->
                 new Outcome.TimedOut(
                         databases
-                                ? "roles and databases are not what was declared within " + PATIENCE
-                                : "no slots within " + PATIENCE_OF_STANDBY);
+                                ? "the declared roles and databases were not applied within " + Durations.text(PATIENCE)
+                                : "the replication slots were not created within "
+                                        + Durations.text(PATIENCE_OF_STANDBY));
             case Sql.Answer.Rejected<List<Shortfall>> rejected -> new Outcome.Failed(rejected.problem());
             case Sql.Answer.Unreachable<List<Shortfall>> unreachable -> new Outcome.Failed(unreachable.problem());
         };

@@ -43,7 +43,7 @@ final class Counting {
             waited = !installation.waitsFor().equals(Configuration.NOBODY);
             installation.configure(settings, installation.configuredRole(), waitsFor);
         } catch (IOException e) {
-            return failed("its configuration cannot be written: " + e.getMessage());
+            return failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
         if (postmaster.running().isEmpty()) {
             return new Counted(new Outcome.Done(), Optional.empty());
@@ -56,7 +56,8 @@ final class Counting {
         }
         if (!waiting.until(waiting.deadline(PATIENCE), BETWEEN_LOOKS, () -> isKnown(waitsFor))) {
             return new Counted(
-                    new Outcome.TimedOut("PostgreSQL does not take over for whom to wait"), Optional.empty());
+                    new Outcome.TimedOut("PostgreSQL has not applied the new synchronous_standby_names"),
+                    Optional.empty());
         }
         return barrier(first);
     }
@@ -83,7 +84,7 @@ final class Counting {
             return switch (sql.ask(first ? CHECKPOINT : PATIENCE, connection -> barrier(connection, first))) {
                 case Sql.Answer.Value<Optional<Lsn>>(var end) -> new Counted(new Outcome.Done(), end);
                 case Sql.Answer.TimedOut<Optional<Lsn>>() ->
-                    new Counted(new Outcome.TimedOut("PostgreSQL does not say where its WAL ends"), Optional.empty());
+                    new Counted(new Outcome.TimedOut("PostgreSQL has not reported its WAL position"), Optional.empty());
                 case Sql.Answer.Rejected<Optional<Lsn>> rejected -> failed(rejected.problem());
                 case Sql.Answer.Unreachable<Optional<Lsn>> unreachable -> failed(unreachable.problem());
             };

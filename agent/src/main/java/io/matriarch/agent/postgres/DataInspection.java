@@ -50,11 +50,11 @@ final class DataInspection {
                 return new DataDirectory.Absent();
             }
             if (rewind.wasInterrupted()) {
-                return new DataDirectory.Unusable("a pg_rewind was interrupted");
+                return new DataDirectory.Unusable("pg_rewind was interrupted");
             }
             var version = version();
             if (version.isEmpty()) {
-                return new DataDirectory.Unusable("there is no PG_VERSION");
+                return new DataDirectory.Unusable("PG_VERSION is missing");
             }
             var control = control();
             return new DataDirectory.Present(
@@ -111,7 +111,7 @@ final class DataInspection {
                 yield switch (commands.run(words, PATIENCE)) {
                     case Commands.Ran.Exited exited when exited.succeeded() -> parsed(exited.output());
                     case Commands.Ran.Exited exited -> throw new IOException(exited.errors());
-                    case Commands.Ran.TimedOut(var program) -> throw new IOException(program + " gave no answer");
+                    case Commands.Ran.TimedOut(var program) -> throw new IOException(program + " timed out");
                     case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
                 };
             }

@@ -58,8 +58,7 @@ public record DataLocation(Home home, Optional<String> problem) {
         } catch (IOException unusable) {
             return new DataLocation(
                     usual.withData(present),
-                    Optional.of("pg_data %s cannot be used (%s), so the data are in %s"
-                            .formatted(wanted, unusable, present)));
+                    Optional.of("cannot use pg_data %s (%s); using %s instead".formatted(wanted, unusable, present)));
         }
     }
 
@@ -76,7 +75,7 @@ public record DataLocation(Home home, Optional<String> problem) {
     /** A data directory is replaced by renaming, which a mount point cannot be: then it is a subdirectory, as PostgreSQL advises. */
     private static Path claim(Path wanted, Path instance, ServerFiles files) throws IOException {
         if (!isEmpty(wanted)) {
-            throw new IOException("it is not empty");
+            throw new IOException("the directory is not empty");
         }
         files.directory(wanted);
         var data = files.mayRename(wanted) ? wanted : wanted.resolve(LINK);
@@ -86,7 +85,7 @@ public record DataLocation(Home home, Optional<String> problem) {
         } catch (FileAlreadyExistsException claimed) {
             var other = Path.of(Files.readString(owner));
             if (!other.equals(instance) && Files.exists(other, LinkOption.NOFOLLOW_LINKS)) {
-                throw new IOException("it belongs to " + other, claimed);
+                throw new IOException("the directory belongs to " + other, claimed);
             }
             Files.writeString(owner, instance.toString());
         }

@@ -281,7 +281,7 @@ final class DatabaseConvergence {
                 .filter(encoding -> !plain(encoding).equals(plain(existing.encoding())))
                 .ifPresent(_ -> steps.add(SqlStep.refusal(
                         object,
-                        "its encoding is %s: a database keeps the one it was made with"
+                        "its encoding is %s and cannot be changed after CREATE DATABASE"
                                 .formatted(existing.encoding()))));
         spec.more()
                 .creation()
@@ -289,7 +289,7 @@ final class DatabaseConvergence {
                 .filter(tablespace -> !tablespace.equals(existing.tablespace()))
                 .ifPresent(_ -> steps.add(SqlStep.refusal(
                         object,
-                        "its tablespace is %s: a database stays where it was made until somebody moves it"
+                        "its tablespace is %s; move it with ALTER DATABASE ... SET TABLESPACE"
                                 .formatted(existing.tablespace()))));
         spec.owner()
                 .filter(owner -> !owner.equals(existing.owner()))

@@ -115,9 +115,9 @@ final class DeclaredParameters {
         libraries.askServer();
         var before = valuesIn(present);
         refused.replaceAll((name, why) -> Optional.ofNullable(before.get(name))
-                .map(value -> "%s; '%s' counts instead".formatted(why, value))
+                .map(value -> "%s; keeping '%s'".formatted(why, value))
                 .orElse(why));
-        refused.forEach((name, why) -> LOG.warn("the declared {} is not taken over: {}", name, why));
+        refused.forEach((name, why) -> LOG.warn("the declared parameter {} is not applied: {}", name, why));
         return all.refusing(refused, before);
     }
 
@@ -161,7 +161,7 @@ final class DeclaredParameters {
         try {
             files.configure(proven, Files.readString(present));
         } catch (IOException e) {
-            LOG.warn("what PostgreSQL has started with cannot be kept: {}", e.getMessage());
+            LOG.warn("cannot save the parameters that PostgreSQL started with: {}", e.getMessage());
         }
     }
 
@@ -177,7 +177,7 @@ final class DeclaredParameters {
         var reason = ParameterCheck.reasonIn(why);
         var blamed = new TreeMap<String, String>();
         ParameterCheck.namedIn(reason, others)
-                .forEach(name -> blamed.put(name, "it does not start with that: " + reason));
+                .forEach(name -> blamed.put(name, "PostgreSQL does not start with this value: " + reason));
         var next = now.refusing(blamed, before);
         judged = next;
         // Another attempt with the same would end the same.

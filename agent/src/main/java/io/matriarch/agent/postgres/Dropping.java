@@ -35,7 +35,7 @@ final class Dropping {
         }
         var answer = maintenance.ask(Convergence.PATIENCE, Dropping::done);
         if (!(answer instanceof Sql.Answer.Value<List<String>>(var before))) {
-            return List.of(new Shortfall("what is to be dropped: " + answer.problem()));
+            return List.of(new Shortfall("roles and databases to drop: " + answer.problem()));
         }
         // What is not declared any more may be declared anew one day, under another date.
         var done = new TreeSet<String>();
@@ -47,7 +47,7 @@ final class Dropping {
                 if (failed.isEmpty()) {
                     done.add(mark(farewell));
                     failed = inMaintenance(List.of(new SqlStep(
-                            "the record of " + farewell.name(),
+                            "the drop record of " + farewell.name(),
                             "ALTER DATABASE postgres SET " + DONE + " TO "
                                     + Quoting.literal(String.join("\n", done)))));
                 }

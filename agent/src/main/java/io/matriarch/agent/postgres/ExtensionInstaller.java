@@ -99,8 +99,8 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
         }
         var server = packages.owner(wish.programs().of("postgres"));
         if (server.isEmpty()) {
-            return List.of(
-                    "no package for %s: PostgreSQL is not one of Debian's here".formatted(String.join(", ", lacking)));
+            return List.of("cannot install %s: PostgreSQL on this host is not from Debian packages"
+                    .formatted(String.join(", ", lacking)));
         }
         var major = wish.programs().major();
         if (!wish.equals(tried)
@@ -111,7 +111,8 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
         for (var extension : lacking) {
             find(extension, major)
                     .map(name -> install(name, server.get(), installed))
-                    .orElseGet(() -> Optional.of("no package has %s for PostgreSQL %d".formatted(extension, major)))
+                    .orElseGet(
+                            () -> Optional.of("no package provides %s for PostgreSQL %d".formatted(extension, major)))
                     .ifPresent(problems::add);
         }
         return problems;

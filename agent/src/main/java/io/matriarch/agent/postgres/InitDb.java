@@ -44,7 +44,7 @@ final class InitDb {
             if (outcome instanceof Outcome.Failed(var why)
                     && why.contains("locale name")
                     && !wanted.equals(SAFE_LOCALE)) {
-                LOG.warn("this node has no locale {}: initdb uses {}", wanted, SAFE_LOCALE);
+                LOG.warn("locale {} is not installed on this host: initdb uses {}", wanted, SAFE_LOCALE);
                 outcome = run(target, wal, programs, settings, passwordFile, SAFE_LOCALE);
             }
             if (outcome instanceof Outcome.Done) {
@@ -82,7 +82,8 @@ final class InitDb {
         return switch (commands.run(words, LONGEST)) {
             case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
             case Commands.Ran.Exited exited -> new Outcome.Failed(exited.errors());
-            case Commands.Ran.TimedOut(var program) -> new Outcome.TimedOut(program + " took more than " + LONGEST);
+            case Commands.Ran.TimedOut(var program) ->
+                new Outcome.TimedOut(program + " took more than " + Durations.text(LONGEST));
             case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }

@@ -134,7 +134,8 @@ final class Installation {
         configureBackups(settings, configuration.sockets());
         var ignored = configuration.ignoredParameters();
         if (!ignored.isEmpty()) {
-            LOG.warn("these pg_parameters are decided by Matriarch, or no settings, and were ignored: {}", ignored);
+            LOG.warn(
+                    "ignoring pg_parameters that Matriarch manages or that are not valid parameter names: {}", ignored);
         }
         var rules = AccessRules.of(
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
@@ -233,7 +234,7 @@ final class Installation {
         try {
             return Optional.of(new HistoryFiles(home.data(), files).newest());
         } catch (IOException | UncheckedIOException unreadable) {
-            LOG.warn("the timeline of {} cannot be told: {}", home.data(), unreadable.toString());
+            LOG.warn("cannot determine the timeline of {}: {}", home.data(), unreadable.toString());
             return Optional.empty();
         }
     }

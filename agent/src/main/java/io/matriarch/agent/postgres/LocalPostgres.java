@@ -175,7 +175,7 @@ public final class LocalPostgres implements PostgresServer {
         try {
             provisioning.discardReplaced();
         } catch (IOException e) {
-            LOG.warn("a replaced data directory cannot be deleted: {}", e.getMessage());
+            LOG.warn("cannot delete a replaced data directory: {}", e.getMessage());
         }
     }
 
@@ -208,8 +208,10 @@ public final class LocalPostgres implements PostgresServer {
     private Outcome start(StartAs role) {
         var fences = postmaster.fences();
         return during(null, programs -> {
-            if (!(inspect() instanceof DataDirectory.Present)) {
-                return new Outcome.Failed("there is no usable data directory: " + inspect());
+            var found = inspect();
+            if (!(found instanceof DataDirectory.Present)) {
+                return new Outcome.Failed("there is no usable data directory"
+                        + (found instanceof DataDirectory.Unusable(var why) ? ": " + why : ""));
             }
             parameters.primaryHas(inspection.control().settings());
             installation.forgetSocketLock(settings);
@@ -221,7 +223,7 @@ public final class LocalPostgres implements PostgresServer {
             working.hangUp();
             observing.hangUp();
             log.skipToEnd();
-            LOG.info("starting PostgreSQL as {}", role);
+            LOG.debug("starting PostgreSQL as {}", role);
             return parameters.start(settings, () -> {
                 installation.configure(settings, role);
                 wal.grows();
@@ -236,7 +238,7 @@ public final class LocalPostgres implements PostgresServer {
     public Outcome follow(Upstream leader) {
         try {
             if (!installation.isStandby()) {
-                return new Outcome.Failed("it is no standby");
+                return new Outcome.Failed("PostgreSQL is not a standby");
             }
             histories.dropUnusedPlaceholders();
             log.skipToEnd();
@@ -248,7 +250,7 @@ public final class LocalPostgres implements PostgresServer {
             }
             return new Outcome.Done();
         } catch (IOException e) {
-            return new Outcome.Failed("its configuration cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
     }
 
@@ -256,11 +258,11 @@ public final class LocalPostgres implements PostgresServer {
     public Outcome detach() {
         try {
             if (!installation.isStandby()) {
-                return new Outcome.Failed("it is no standby");
+                return new Outcome.Failed("PostgreSQL is not a standby");
             }
             installation.configure(settings, new StartAs.StandbyOfNobody());
         } catch (IOException e) {
-            return new Outcome.Failed("its configuration cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
         postmaster.signal(Signal.HUP);
         return waiting.until(
@@ -268,7 +270,7 @@ public final class LocalPostgres implements PostgresServer {
                         BETWEEN_LOOKS,
                         () -> postmaster.running().stream().allMatch(processes::haveNoReceiver))
                 ? new Outcome.Done()
-                : new Outcome.TimedOut("its WAL receiver did not end");
+                : new Outcome.TimedOut("the WAL receiver did not exit");
     }
 
     @Override
@@ -292,7 +294,7 @@ public final class LocalPostgres implements PostgresServer {
                 histories.skipTo(least, wal.history());
             }
         } catch (IOException e) {
-            return new Outcome.Failed("timeline history files cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write timeline history files: " + e.getMessage());
         }
         return promote(patience);
     }
@@ -347,7 +349,7 @@ public final class LocalPostgres implements PostgresServer {
                             && execute(connection, "CHECKPOINT"))) {
                 case Sql.Answer.Value<Boolean> done -> new Outcome.Done();
                 case Sql.Answer.TimedOut<Boolean>() ->
-                    new Outcome.TimedOut("the checkpoint took more than " + CHECKPOINT);
+                    new Outcome.TimedOut("the checkpoint took more than " + Durations.text(CHECKPOINT));
                 case Sql.Answer.Rejected<Boolean> rejected -> new Outcome.Failed(rejected.problem());
                 case Sql.Answer.Unreachable<Boolean> unreachable -> new Outcome.Failed(unreachable.problem());
             };
@@ -417,7 +419,7 @@ public final class LocalPostgres implements PostgresServer {
                 postmaster.signal(Signal.HUP);
             }
         } catch (IOException unreadable) {
-            LOG.warn("what ALTER SYSTEM has changed cannot be read: {}", unreadable.toString());
+            LOG.warn("cannot read the ALTER SYSTEM settings: {}", unreadable.toString());
         }
     }
 
@@ -465,7 +467,7 @@ public final class LocalPostgres implements PostgresServer {
         try {
             installation.beginDelay(settings);
         } catch (IOException e) {
-            return new Outcome.Failed("its configuration cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
         // It may have been started, and told, by an agent that did not have this configuration.
         if (reconfigure(settings) instanceof Outcome.Failed failed) {
@@ -500,7 +502,7 @@ public final class LocalPostgres implements PostgresServer {
     public DriftReport drift(Duration patience) {
         var made = contents;
         return made == null
-                ? DriftReport.unknown("roles and databases are being made")
+                ? DriftReport.unknown("roles and databases are being applied")
                 : new Drift(this::insideOf, settings, made.shortfalls()).by(Deadline.in(patience, ticker));
     }
 
@@ -554,7 +556,7 @@ public final class LocalPostgres implements PostgresServer {
             }
             return new Outcome.Done();
         } catch (IOException e) {
-            return new Outcome.Failed("the configuration cannot be written: " + e.getMessage());
+            return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
     }
 
@@ -569,7 +571,7 @@ public final class LocalPostgres implements PostgresServer {
         var answer = working.ask(
                 ANSWER, connection -> Promoting.acceptsWrites(connection) && execute(connection, statement));
         if (answer.toOptional().isEmpty() && postmaster.running().isPresent()) {
-            LOG.warn("the superuser's password was not changed: {}", answer.problem());
+            LOG.warn("cannot change the superuser's password: {}", answer.problem());
         }
     }
 
@@ -585,7 +587,7 @@ public final class LocalPostgres implements PostgresServer {
     private Outcome during(@Nullable ServerState state, Work work) {
         var left = processes.all();
         if (!left.isEmpty()) {
-            return new Outcome.Failed("processes of this data directory are still there: " + left);
+            return new Outcome.Failed("processes are still running in the data directory: " + left);
         }
         return switch (programs(inspection.version())) {
             case Programs.Search.Missing(var where) -> new Outcome.Failed(where);

@@ -79,7 +79,7 @@ public final class Observation {
                         Optional.of(present.system()),
                         Optional.of(present.timeline()),
                         end,
-                        crashed ? Optional.of("ended without a shutdown") : Optional.empty());
+                        crashed ? Optional.of("exited without a clean shutdown") : Optional.empty());
             }
         };
     }
@@ -92,7 +92,7 @@ public final class Observation {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(left.size() + " processes without a postmaster are left"));
+                Optional.of(left.size() + " processes are still running without a postmaster"));
     }
 
     private static PostgresReport report(

@@ -87,7 +87,7 @@ final class OwnWal {
             end.ifPresent(found -> unstreamed = new Unstreamed(growths, found));
             return end;
         } catch (IOException e) {
-            LOG.warn("the end of the WAL cannot be told: {}", e.getMessage());
+            LOG.warn("cannot determine the end of WAL: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -123,7 +123,7 @@ final class OwnWal {
             }
             return end;
         } catch (IOException e) {
-            LOG.warn("the end of the WAL cannot be told: {}", e.getMessage());
+            LOG.warn("cannot determine the end of WAL: {}", e.getMessage());
             return Optional.empty();
         }
     }

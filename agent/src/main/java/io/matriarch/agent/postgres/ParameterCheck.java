@@ -69,7 +69,7 @@ final class ParameterCheck {
             return switch (commands.run(words, PATIENCE)) {
                 case Commands.Ran.Exited exited when exited.succeeded() -> new TreeMap<>();
                 case Commands.Ran.Exited exited -> complaintsIn(exited.errors(), parameters.keySet());
-                case Commands.Ran.TimedOut(var program) -> unknown(program + " gave no answer");
+                case Commands.Ran.TimedOut(var program) -> unknown(program + " timed out");
                 case Commands.Ran.NotStarted(var why) -> unknown(why);
             };
         } catch (IOException e) {
@@ -83,13 +83,13 @@ final class ParameterCheck {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("{} cannot be deleted: {}", file, e.getMessage());
+            LOG.warn("cannot delete {}: {}", file, e.getMessage());
         }
     }
 
     /** Then the next start tells. */
     private static SortedMap<String, String> unknown(String why) {
-        LOG.warn("what PostgreSQL thinks of the declared parameters is not known: {}", why);
+        LOG.warn("cannot validate the declared parameters with PostgreSQL: {}", why);
         return new TreeMap<>();
     }
 

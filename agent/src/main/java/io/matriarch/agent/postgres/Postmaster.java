@@ -70,7 +70,7 @@ final class Postmaster {
     Outcome start(Programs programs, long fencesBefore) {
         var left = processes.all();
         if (!left.isEmpty()) {
-            return new Outcome.Failed("processes of this data directory are still there: " + left);
+            return new Outcome.Failed("processes are still running in the data directory: " + left);
         }
         try {
             forgetPredecessor();
@@ -79,14 +79,14 @@ final class Postmaster {
             watch(process);
             if (fences.get() != fencesBefore) {
                 kill();
-                return new Outcome.Failed("fenced while it started");
+                return new Outcome.Failed("PostgreSQL was fenced during startup");
             }
             return waiting.until(waiting.deadline(START_CHECK), BETWEEN_LOOKS_AT_START, () -> hasTakenHold(process))
                             && process.isAlive()
                     ? new Outcome.Done()
                     : failedStart(process, logBefore);
         } catch (IOException e) {
-            return new Outcome.Failed("PostgreSQL cannot be started: " + e.getMessage());
+            return new Outcome.Failed("cannot start PostgreSQL: " + e.getMessage());
         }
     }
 
@@ -125,9 +125,8 @@ final class Postmaster {
 
     private Outcome failedStart(Process process, long logBefore) {
         return process.isAlive()
-                ? new Outcome.TimedOut("PostgreSQL has not taken hold of its data directory and its port")
-                : new Outcome.Failed(
-                        "PostgreSQL ended with exit code " + process.exitValue() + ": " + logSince(logBefore));
+                ? new Outcome.TimedOut("PostgreSQL has not locked its data directory and bound its port")
+                : new Outcome.Failed("PostgreSQL exited with code " + process.exitValue() + ": " + logSince(logBefore));
     }
 
     /** What it has written to its log since then; the end of that when it is much. */
@@ -138,7 +137,7 @@ final class Postmaster {
             channel.read(buffer, from);
             return new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
-            return "its log cannot be read: " + e.getMessage();
+            return "cannot read the server log: " + e.getMessage();
         }
     }
 
@@ -176,7 +175,7 @@ final class Postmaster {
     }
 
     private void ended(long which) {
-        LOG.info("PostgreSQL, process {}, has ended", which);
+        LOG.info("PostgreSQL, process {}, has exited", which);
         synchronized (exitListeners) {
             var current = main;
             if (current == null || current.pid() == which) {

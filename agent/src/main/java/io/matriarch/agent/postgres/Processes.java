@@ -47,7 +47,7 @@ public final class Processes {
             var open = line.indexOf('(');
             var close = line.lastIndexOf(')');
             if (open < 0 || close < open) {
-                throw new IllegalArgumentException("no process status: " + line);
+                throw new IllegalArgumentException("invalid process status line: " + line);
             }
             var rest = line.substring(close + 2).split(" ", -1);
             return new Stat(
@@ -95,7 +95,7 @@ public final class Processes {
                 }
             }
         } catch (IOException e) {
-            throw new IllegalStateException("/proc cannot be read: without it no process can be found", e);
+            throw new IllegalStateException("cannot read /proc, which is needed to find PostgreSQL's processes", e);
         }
         var pids = found.stream().map(Stat::pid).toList();
         found.sort(Comparator.comparing(stat -> pids.contains(stat.parent())));

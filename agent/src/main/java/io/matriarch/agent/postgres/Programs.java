@@ -72,13 +72,13 @@ record Programs(Path directory, int major) {
                 .filter(programs -> major.isEmpty() || major.get() == programs.major())
                 .findFirst()
                 .<Search>map(Search.Found::new)
-                .orElseGet(() -> new Search.Missing("no programs of PostgreSQL"
+                .orElseGet(() -> new Search.Missing("cannot find the binaries of PostgreSQL"
                         + major.map(version -> " " + version).orElse("") + " in "
                         + (declared.isEmpty()
                                 ? "/usr/lib/postgresql/*/bin, /usr/pgsql-*/bin"
                                 : String.join(", ", declared))
                         + candidates.stream()
-                                .map(other -> "; there is version " + other.major())
+                                .map(other -> "; found version " + other.major())
                                 .reduce("", String::concat)));
     }
 

@@ -62,21 +62,25 @@ final class Promoting {
         if (installation.isStandby()) {
             var reserved = sql.ask(patience.dividedBy(RESERVING_SHARE), PromotionSlot::reserve);
             if (reserved.toOptional().isEmpty()) {
-                LOG.warn("no slot keeps the WAL from before the promotion for absent members: {}", reserved.problem());
+                LOG.warn(
+                        "cannot create the replication slot that retains pre-promotion WAL for disconnected replicas: {}",
+                        reserved.problem());
             }
             try {
                 files.touch(order);
             } catch (IOException e) {
-                return new Outcome.Failed("the promote file cannot be written: " + e.getMessage());
+                return new Outcome.Failed("cannot write the promote file: " + e.getMessage());
             }
             postmaster.signal(Signal.USR1);
         }
         var writable = waiting.until(
                 deadline, BETWEEN_LOOKS, () -> postmaster.running().isEmpty() || isPromoted(deadline));
         if (postmaster.running().isEmpty()) {
-            return new Outcome.Failed("PostgreSQL ended while it was being promoted");
+            return new Outcome.Failed("PostgreSQL exited during promotion");
         }
-        return writable ? new Outcome.Done() : new Outcome.TimedOut("promoting took more than " + patience);
+        return writable
+                ? new Outcome.Done()
+                : new Outcome.TimedOut("promotion took more than " + Durations.text(patience));
     }
 
     /** The end of recovery takes standby.signal away, and lets writes in a moment later: nobody need be asked before. */

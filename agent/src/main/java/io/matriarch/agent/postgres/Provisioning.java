@@ -62,7 +62,7 @@ final class Provisioning {
 
     Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress) throws IOException {
         if (!(inspection.look() instanceof DataDirectory.Absent there)) {
-            return new Outcome.Failed("there is a data directory already");
+            return new Outcome.Failed("a data directory already exists");
         }
         installation.prepare(settings);
         var origin = settings.cluster().inside().origin();
@@ -91,7 +91,7 @@ final class Provisioning {
         if (outcome instanceof Outcome.Done) {
             replacement.replaceBy(RestoredData.of(home.data(), FIRST), there, Quarantine.stamp(clock.instant()));
             installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
-            LOG.info("begins with data of {}", origin.cluster());
+            LOG.info("initialized from a backup of {}", origin.cluster());
         }
         return outcome;
     }
@@ -114,8 +114,8 @@ final class Provisioning {
         }
         var there = inspection.look();
         if (there instanceof DataDirectory.Present present && !present.system().equals(theirs.system())) {
-            return new Outcome.Failed("the data directory here is of another system, " + present.system() + "; that of "
-                    + source.instance() + " is " + theirs.system());
+            return new Outcome.Failed("the local data directory has system identifier " + present.system()
+                    + "; that of " + source.instance() + " is " + theirs.system());
         }
         installation.prepare(settings);
         comparison.reserveWal(leader);
@@ -145,7 +145,7 @@ final class Provisioning {
         installation.configureBackups(settings);
         if (restore.asReplica(settings.instance().cluster(), source, fresh, progress)
                 instanceof Outcome.Failed(var why)) {
-            LOG.warn("pg_clone_from is backup, but a member is cloned: {}", why);
+            LOG.warn("pg_clone_from is backup, but falling back to pg_basebackup: {}", why);
             return false;
         }
         walVolume.moveOut(fresh, settings, stamp);
@@ -181,7 +181,7 @@ final class Provisioning {
                 files.deleteTree(directory);
             }
         } catch (IOException e) {
-            LOG.warn("an unfinished data directory cannot be deleted: {}", e.toString());
+            LOG.warn("cannot delete an incomplete data directory: {}", e.toString());
         }
     }
 
@@ -195,10 +195,10 @@ final class Provisioning {
     Outcome takeRestored(OperationId operation, DataDirectory there) throws IOException {
         var restored = RestoredData.of(home.data(), operation);
         if (!Files.isDirectory(restored)) {
-            return new Outcome.Failed("there are no restored data in " + restored);
+            return new Outcome.Failed("no restored data found in " + restored);
         }
         var kept = replacement.restore(restored, there, Quarantine.stamp(clock.instant()));
-        LOG.info("took the restored data; what was there before stays in {}", kept);
+        LOG.info("switched to the restored data; the previous data directory is kept in {}", kept);
         return new Outcome.Done();
     }
 

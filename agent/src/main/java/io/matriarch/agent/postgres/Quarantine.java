@@ -50,8 +50,8 @@ final class Quarantine {
             var needed = tail.size() * segmentBytes + SPARE_BYTES;
             var free = Files.getFileStore(directory).getUsableSpace();
             if (free < needed) {
-                return new Outcome.Failed("no room to keep the diverged WAL: " + needed + " bytes needed, " + free
-                        + " free in " + directory);
+                return new Outcome.Failed("not enough disk space to quarantine the diverged WAL: " + needed
+                        + " bytes needed, " + free + " free in " + directory);
             }
             var kept = directory.resolve(stamp(now) + "-tl" + timeline);
             files.directory(kept);
@@ -63,7 +63,7 @@ final class Quarantine {
             ServerFiles.sync(kept);
             return new Outcome.Done();
         } catch (IOException e) {
-            return new Outcome.Failed("the diverged WAL cannot be kept: " + e.getMessage());
+            return new Outcome.Failed("cannot quarantine the diverged WAL: " + e.getMessage());
         }
     }
 
@@ -79,7 +79,7 @@ final class Quarantine {
         } catch (NoSuchFileException nothingWasKept) {
             // There was no rewind yet.
         } catch (IOException e) {
-            LOG.warn("old quarantined WAL cannot be deleted: {}", e.toString());
+            LOG.warn("cannot delete old quarantined WAL: {}", e.toString());
         }
     }
 

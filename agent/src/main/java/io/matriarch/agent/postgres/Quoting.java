@@ -61,7 +61,7 @@ final class Quoting {
 
     private static String requireNoNul(String text) {
         if (text.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("PostgreSQL takes no text with a NUL");
+            throw new IllegalArgumentException("PostgreSQL text cannot contain a NUL character");
         }
         return text;
     }

@@ -59,17 +59,16 @@ final class Rejoining {
         return switch (comparison.with(leader)) {
             case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> new Outcome.Done();
             case Fit.WalRemoved(var why) -> new Outcome.Failed(why);
-            case Fit.Foreign(var theirs) -> new Outcome.Failed(leader.instance() + " is of another system, " + theirs);
+            case Fit.Foreign(var theirs) ->
+                new Outcome.Failed(leader.instance() + " has a different system identifier: " + theirs);
             case Fit.Unknown(var why) -> new Outcome.TimedOut(why);
             case Fit.Untold _ -> {
                 // Any part of it may be missing on the leader.
                 var kept = keepTail(Lsn.ZERO, inspection.control().timeline());
-                yield kept instanceof Outcome.Done
-                        ? new Outcome.Failed("the WAL of this data directory cannot be read to its end")
-                        : kept;
+                yield kept instanceof Outcome.Done ? new Outcome.Failed("cannot read the local WAL to its end") : kept;
             }
             case Fit.Ahead(var there, var _) ->
-                new Outcome.TimedOut(leader.instance() + " is a standby itself, at " + there);
+                new Outcome.TimedOut(leader.instance() + " is still a standby, at " + there);
             case Fit.Diverged diverged -> rewind(diverged, leader, settings, programs);
             case Fit.OtherFork fork -> {
                 var kept = keepTail(fork.forkedAt());
@@ -81,8 +80,7 @@ final class Rejoining {
     private Outcome rewind(Fit.Diverged diverged, Upstream leader, ServerSettings settings, Programs programs)
             throws IOException {
         if (!isReadyFor(leader)) {
-            return new Outcome.TimedOut(
-                    leader.instance() + " has not said that it wrote a checkpoint since it was promoted");
+            return new Outcome.TimedOut(leader.instance() + " has not confirmed a checkpoint since its promotion");
         }
         var kept = keepTail(diverged.forkedAt());
         if (!(kept instanceof Outcome.Done)) {
@@ -94,7 +92,7 @@ final class Rejoining {
             wal.wasReplaced();
             installation.configure(settings, new StartAs.Standby(leader));
             LOG.info(
-                    "rewound from {} to {}, where {} forked off",
+                    "rewound from {} to {}, where the timeline of {} diverged",
                     diverged.ours(),
                     diverged.forkedAt(),
                     leader.instance());
@@ -148,7 +146,7 @@ final class Rejoining {
     }
 
     private static String notRewindable(Fit.OtherFork fork, Upstream leader) {
-        return "%s has gone on from %s or later under the same timeline number, which pg_rewind cannot tell apart"
+        return "%s diverged at or after %s under the same timeline ID, which pg_rewind cannot detect"
                 .formatted(leader.instance(), fork.forkedAt());
     }
 }

@@ -41,11 +41,12 @@ final class RepositoryRoom {
                 .flatMap(written -> disks.apply(written).stream())
                 .filter(disk -> isLittle(disk.freeBytes() - bytes, disk))
                 .findFirst()
-                .map(disk -> "no room for %s beside the data: %s of %s are free (pgbackrest_repo leads elsewhere)"
-                        .formatted(
-                                bytes == 0 ? "backups and archived WAL" : "a backup of " + Amounts.bytes(bytes),
-                                Amounts.bytes(disk.freeBytes()),
-                                Amounts.bytes(disk.totalBytes())));
+                .map(disk ->
+                        "not enough disk space for %s on the data volume: %s of %s free; free space or move the repository (pgbackrest_repo)"
+                                .formatted(
+                                        bytes == 0 ? "backups and archived WAL" : "a backup of " + Amounts.bytes(bytes),
+                                        Amounts.bytes(disk.freeBytes()),
+                                        Amounts.bytes(disk.totalBytes())));
     }
 
     private static boolean isLittle(long freeBytes, Disk disk) {

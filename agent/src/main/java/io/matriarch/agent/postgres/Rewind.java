@@ -65,7 +65,7 @@ final class Rewind {
             return switch (commands.runWhileActive(words, LONGEST_IDLE, _ -> {})) {
                 case Commands.Ran.Exited exited -> ended(exited);
                 case Commands.Ran.TimedOut(var program) ->
-                    new Outcome.TimedOut(program + " made no progress for " + LONGEST_IDLE);
+                    new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
                 case Commands.Ran.NotStarted(var why) -> {
                     forget();
                     yield new Outcome.Failed(why);

@@ -84,7 +84,7 @@ final class RewindWal implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "WAL cannot be kept across pg_rewind, so recovery depends on the primary or the archive for it: {}",
+                    "cannot preserve WAL across pg_rewind, so recovery must fetch it from the primary or the archive: {}",
                     e.toString());
         }
     }

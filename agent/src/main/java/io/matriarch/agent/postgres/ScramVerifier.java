@@ -67,7 +67,7 @@ final class ScramVerifier {
             var stored = MessageDigest.getInstance("SHA-256").digest(clientKey);
             return MessageDigest.isEqual(stored, storedKey);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256 and PBKDF2", e);
+            throw new IllegalStateException("this Java runtime lacks SHA-256 or PBKDF2", e);
         }
     }
 

@@ -75,18 +75,18 @@ final class Shutdown {
             if (!left.isEmpty()
                     && (someFinishedAt.hasPassed() || isLastMoment(deadline))
                     && cleanOnDisk.getAsBoolean()) {
-                LOG.warn("standbys that do not take their WAL are left behind: {}", left);
+                LOG.warn("shutting down without waiting for standbys that do not receive WAL: {}", left);
                 left.forEach(sender -> Signal.TERM.send(sender.pid()));
             }
             if (onlyArchives.isEmpty() && isOnlyArchiving()) {
                 onlyArchives = Optional.of(waiting.deadline(ARCHIVE_GRACE));
             }
             if (onlyArchives.filter(Deadline::hasPassed).isPresent()) {
-                LOG.info("what is not archived yet is left to the next leader");
+                LOG.info("shutting down without waiting for the archiver; the next primary archives the remaining WAL");
                 return immediately();
             }
         }
-        LOG.warn("the fast shutdown took more than {}: shutting down immediately", patience);
+        LOG.warn("the fast shutdown took more than {}: shutting down immediately", Durations.text(patience));
         return immediately();
     }
 

@@ -43,7 +43,7 @@ enum Signal {
     /** Does nothing when there is no such process. */
     void send(long process) {
         if (call((int) process, number) != 0) {
-            LOG.debug("process {} did not take {}", process, this);
+            LOG.debug("process {} could not be sent signal {}", process, this);
         }
     }
 
@@ -51,7 +51,7 @@ enum Signal {
         try {
             return (int) Kill.CALL.invokeExact(process, number);
         } catch (Throwable impossible) {
-            throw new IllegalStateException("kill(2) cannot be called", impossible);
+            throw new IllegalStateException("cannot call kill(2)", impossible);
         }
     }
 

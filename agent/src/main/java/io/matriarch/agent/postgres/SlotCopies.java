@@ -157,7 +157,7 @@ final class SlotCopies implements AutoCloseable {
         }
         if (!feedback) {
             safeFrom.remove(copy.name());
-            return Optional.of("the primary does not keep catalog rows for it yet; that needs hot_standby_feedback");
+            return Optional.of("the primary does not retain catalog rows for it yet; that needs hot_standby_feedback");
         }
         var from =
                 safeFrom.computeIfAbsent(copy.name(), _ -> original.confirmed().orElse(here.replayed()));

@@ -143,7 +143,7 @@ final class Sql implements AutoCloseable {
                 case Value<T> value -> "";
                 case Rejected<T>(var state, var why) -> why + " (" + state + ")";
                 case Unreachable<T>(var why) -> why;
-                case TimedOut<T>() -> "no answer in time";
+                case TimedOut<T>() -> "timed out";
             };
         }
     }

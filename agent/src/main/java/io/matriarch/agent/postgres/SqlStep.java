@@ -26,7 +26,7 @@ record SqlStep(String object, String statement) {
 
     /** The same of something that PostgreSQL has from a major version on. */
     static SqlStep refusal(String object, String what, int since) {
-        return refusal(object, TOO_OLD, "%s: PostgreSQL has that from version %d on".formatted(what, since));
+        return refusal(object, TOO_OLD, "%s requires PostgreSQL %d or later".formatted(what, since));
     }
 
     private static SqlStep refusal(String object, String condition, String why) {

@@ -47,7 +47,7 @@ final class Tablespaces {
             files.directory(location);
         } catch (IOException denied) {
             throw new IOException(
-                    "the tablespace directory %s is missing and cannot be created; create it for the user of PostgreSQL"
+                    "the tablespace directory %s is missing and cannot be created; create it, owned by the PostgreSQL user"
                             .formatted(location),
                     denied);
         }

@@ -45,7 +45,7 @@ public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
             }
             var match = LINE.matcher(line);
             if (!match.matches()) {
-                throw new IllegalArgumentException("not a line of a timeline history: " + line);
+                throw new IllegalArgumentException("invalid line in a timeline history file: " + line);
             }
             ancestors.add(new Ancestor(new Timeline(Integer.parseInt(match.group(1))), Lsn.parse(match.group(2))));
         }

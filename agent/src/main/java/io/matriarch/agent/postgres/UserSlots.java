@@ -109,7 +109,7 @@ final class UserSlots implements AutoCloseable {
                             name,
                             (names.contains(name)
                                             ? "replication slot %s was not ready when this server was promoted (%s); its consumer may fail"
-                                            : "replication slot %s was lost when this server was promoted (%s); its consumer has to begin anew")
+                                            : "replication slot %s was lost when this server was promoted (%s); recreate the slot and resynchronize its consumer")
                                     .formatted(name, why)));
             unreadyAtPromotion.values().forEach(LOG::warn);
             warnUntil = Deadline.in(WARNING_LASTS, ticker);
@@ -119,7 +119,7 @@ final class UserSlots implements AutoCloseable {
             ledger.add(names);
             ledger.retain(names);
         } catch (IOException e) {
-            LOG.debug("the names of the replication slots cannot be recorded: {}", e.toString());
+            LOG.debug("cannot record the names of the replication slots: {}", e.toString());
         }
         return new SlotReport(
                 names,
@@ -139,7 +139,7 @@ final class UserSlots implements AutoCloseable {
                 from.copies().round(keepsCopies(settings)).ifPresent(round -> took(from, round));
             }
         } catch (IOException e) {
-            LOG.warn("replication slots cannot be copied: {}", e.toString());
+            LOG.warn("cannot copy replication slots: {}", e.toString());
         } finally {
             ended(used);
         }

@@ -32,7 +32,7 @@ final class WalVolume {
             files.directory(directory);
         } catch (IOException denied) {
             throw new IOException(
-                    "pg_wal_dir %s has to be a directory that the user of PostgreSQL can write: %s"
+                    "pg_wal_dir %s must be a directory that the PostgreSQL user can write to: %s"
                             .formatted(volume.get(), denied),
                     denied);
         }

@@ -35,7 +35,8 @@ public final class MetricsPort implements AutoCloseable {
             open = Optional.of(new Open(address, port, server));
             return Optional.empty();
         } catch (IOException taken) {
-            return Optional.of("no metrics on %s:%d: %s".formatted(address.inUrl(), port, taken.getMessage()));
+            return Optional.of(
+                    "cannot bind the metrics port %s:%d: %s".formatted(address.inUrl(), port, taken.getMessage()));
         }
     }
 

@@ -93,7 +93,7 @@ public final class RestServer implements AutoCloseable {
                 }
             }
         } catch (IOException gone) {
-            LOG.debug("a client of the REST endpoints went away: {}", gone.getMessage());
+            LOG.debug("a REST client disconnected: {}", gone.getMessage());
         }
     }
 

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 public final class AddressKeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AddressKeeper.class);
-    private static final String NAME = "virtual address";
-    private static final String ANNOUNCEMENT = "announcement of the virtual address";
+    private static final String NAME = "virtual IP";
+    private static final String ANNOUNCEMENT = "virtual IP announcement";
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     /** As long as the address stays without an answer. */
     private static final Duration RENEWAL_PATIENCE = Duration.ofMillis(1_500);
@@ -163,7 +163,8 @@ public final class AddressKeeper implements AutoCloseable {
                 yield wish.orElseThrow().terms().renewEvery();
             }
             case REFUSED -> {
-                LOG.warn("the claim to {} is lost", last.address().spec().address());
+                LOG.warn(
+                        "lost the lease on virtual IP {}", last.address().spec().address());
                 yield giveUp(last);
             }
             // It may stay as long as the claim is sure to last, and goes by itself then.
@@ -196,7 +197,7 @@ public final class AddressKeeper implements AutoCloseable {
         switch (address.keep(stay.get(), ticker)) {
             case Kept.There() -> {
                 if (place.isEmpty()) {
-                    LOG.info("{} is here now", address.spec().address());
+                    LOG.info("added virtual IP {} to this host", address.spec().address());
                     announce(address);
                 }
                 place = Optional.of(address);
@@ -206,11 +207,13 @@ public final class AddressKeeper implements AutoCloseable {
                 }
             }
             case Kept.TooLate() ->
-                LOG.debug("too late to keep {}", address.spec().address());
+                LOG.debug(
+                        "the lease on virtual IP {} expired before the address was refreshed",
+                        address.spec().address());
             case Kept.Failed(var why) -> {
                 place = Optional.empty();
                 complain(Optional.of(
-                        "%s cannot be added: %s".formatted(address.spec().address(), why)));
+                        "cannot add virtual IP %s: %s".formatted(address.spec().address(), why)));
             }
         }
     }
@@ -222,7 +225,7 @@ public final class AddressKeeper implements AutoCloseable {
                 .start(() -> troubles.tell(
                         ANNOUNCEMENT,
                         address.announce()
-                                .map(why -> "the neighbours were not told where %s is now: %s"
+                                .map(why -> "cannot announce virtual IP %s on the network: %s"
                                         .formatted(address.spec().address(), why))));
     }
 
@@ -245,8 +248,8 @@ public final class AddressKeeper implements AutoCloseable {
     private boolean drop(HostAddress address) {
         place = Optional.empty();
         var complaint = address.drop();
-        complain(complaint.map(
-                why -> "%s cannot be taken away: %s".formatted(address.spec().address(), why)));
+        complain(complaint.map(why ->
+                "cannot remove virtual IP %s: %s".formatted(address.spec().address(), why)));
         return complaint.isEmpty();
     }
 

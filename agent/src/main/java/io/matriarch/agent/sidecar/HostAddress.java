@@ -79,7 +79,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
         try {
             latest = uptimeAt(stay.latestNanos(), ticker);
         } catch (IOException e) {
-            return new Kept.Failed("the machine does not say how long it has run: " + e.getMessage());
+            return new Kept.Failed("cannot read /proc/uptime: " + e.getMessage());
         }
         var ran = new Commands(OsAccount.ofThisProcess(), Path.of("/"))
                 .run(
@@ -161,7 +161,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
             case Ran.Exited exited when exited.succeeded() -> Optional.empty();
             case Ran.Exited exited ->
                 Optional.of(exited.errors().isBlank() ? "exit code " + exited.code() : exited.errors());
-            case Ran.TimedOut(var program) -> Optional.of(program + " does not end");
+            case Ran.TimedOut(var program) -> Optional.of(program + " timed out");
             case Ran.NotStarted(var why) -> Optional.of(why);
         };
     }

@@ -59,7 +59,7 @@ final class PoolerConsole {
     List<SortedMap<String, String>> ask(String question) throws IOException {
         var answer = new Table();
         if (!converse(List.of(question), answer)) {
-            throw new IOException("%s does not answer %s".formatted(socket, question));
+            throw new IOException("%s does not respond to %s".formatted(socket, question));
         }
         return answer.rows;
     }
@@ -179,7 +179,7 @@ final class PoolerConsole {
                 return Optional.empty();
             }
         }
-        throw new EOFException(socket + " has hung up");
+        throw new EOFException(socket + " closed the connection");
     }
 
     private boolean pause() {

@@ -18,27 +18,44 @@ final class PoolerMetrics {
     private static final double MICROSECONDS = 1e-6;
 
     private static final List<Metric> ALL = List.of(
-            gauge("cl_active", "pools_client_active_connections", "Clients linked to a server, or idle"),
-            gauge("cl_waiting", "pools_client_waiting_connections", "Clients waiting for a server"),
-            gauge("maxwait", "pools_client_maxwait_seconds", "How long the first of them has waited"),
-            gauge("sv_active", "pools_server_active_connections", "Servers linked to a client"),
-            gauge("sv_idle", "pools_server_idle_connections", "Servers ready for a client"),
-            gauge("sv_used", "pools_server_used_connections", "Servers to be checked before a client has them"),
-            gauge("sv_login", "pools_server_login_connections", "Servers being logged in to"),
+            gauge(
+                    "cl_active",
+                    "pools_client_active_connections",
+                    "Client connections that are linked to a server connection or idle"),
+            gauge(
+                    "cl_waiting",
+                    "pools_client_waiting_connections",
+                    "Client connections waiting for a server connection"),
+            gauge("maxwait", "pools_client_maxwait_seconds", "Wait time of the oldest waiting client in seconds"),
+            gauge("sv_active", "pools_server_active_connections", "Server connections linked to a client"),
+            gauge("sv_idle", "pools_server_idle_connections", "Idle server connections that are ready for use"),
+            gauge(
+                    "sv_used",
+                    "pools_server_used_connections",
+                    "Idle server connections that need server_check_query before use"),
+            gauge("sv_login", "pools_server_login_connections", "Server connections that are logging in"),
             counter("total_query_count", "stats_queries_pooled_total", "Queries", 1),
             counter("total_xact_count", "stats_sql_transactions_pooled_total", "Transactions", 1),
-            counter("total_query_time", "stats_queries_duration_seconds_total", "Time in queries", MICROSECONDS),
+            counter(
+                    "total_query_time",
+                    "stats_queries_duration_seconds_total",
+                    "Total time spent in queries in seconds",
+                    MICROSECONDS),
             counter(
                     "total_xact_time",
                     "stats_server_in_transaction_seconds_total",
-                    "Time in transactions",
+                    "Total time spent in transactions in seconds",
                     MICROSECONDS),
-            counter("total_wait_time", "stats_client_wait_seconds_total", "Time that clients waited", MICROSECONDS),
+            counter(
+                    "total_wait_time",
+                    "stats_client_wait_seconds_total",
+                    "Total time that clients waited for a server connection in seconds",
+                    MICROSECONDS),
             counter("total_received", "stats_received_bytes_total", "Bytes received", 1),
             counter("total_sent", "stats_sent_bytes_total", "Bytes sent", 1),
-            gauge("pool_size", "databases_pool_size", "Most servers for each user"),
-            gauge("current_connections", "databases_current_connections", "Servers there are"),
-            gauge("paused", "databases_paused", "1 while clients are held"));
+            gauge("pool_size", "databases_pool_size", "Maximum server connections per user"),
+            gauge("current_connections", "databases_current_connections", "Current server connections"),
+            gauge("paused", "databases_paused", "1 if the database is paused, 0 otherwise"));
 
     /**
      * A column as Prometheus has it.
@@ -64,7 +81,7 @@ final class PoolerMetrics {
      */
     static String of(SortedMap<String, List<SortedMap<String, String>>> answers) {
         var text = new StringBuilder();
-        head(text, "up", "gauge", "1 where PgBouncer answers");
+        head(text, "up", "gauge", "1 if PgBouncer responds, 0 otherwise");
         answers.forEach((pooler, rows) ->
                 text.append("pgbouncer_up{pooler=\"%s\"} %d\n".formatted(pooler, rows.isEmpty() ? 0 : 1)));
         for (var metric : ALL) {

@@ -107,7 +107,7 @@ public final class SidecarKeeper implements AutoCloseable {
         try (var entries = Files.newDirectoryStream(directory, SidecarProcess::isLeft)) {
             entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
         } catch (IOException unreadable) {
-            LOG.warn("what runs around PostgreSQL already cannot be seen: {}", unreadable.getMessage());
+            LOG.warn("cannot check for running sidecars: {}", unreadable.getMessage());
         }
         return names;
     }

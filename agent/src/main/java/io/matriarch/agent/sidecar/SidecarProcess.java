@@ -135,7 +135,7 @@ final class SidecarProcess {
         return switch (new Commands(account, candidate).run(found(sidecar.check()), CHECK_PATIENCE)) {
             case Commands.Ran.Exited exited when exited.succeeded() -> Optional.empty();
             case Commands.Ran.Exited exited -> Optional.of(reason(exited.errors() + "\n" + exited.output()));
-            case Commands.Ran.TimedOut _ -> Optional.of("its check has not ended in time");
+            case Commands.Ran.TimedOut _ -> Optional.of("the configuration check timed out");
             case Commands.Ran.NotStarted notStarted -> Optional.of(notStarted.why());
         };
     }
@@ -285,7 +285,7 @@ final class SidecarProcess {
                 answer.write(part.array(), 0, part.position());
                 part.clear();
             }
-            throw new SocketTimeoutException(socket + " does not answer");
+            throw new SocketTimeoutException(socket + " does not respond");
         }
     }
 

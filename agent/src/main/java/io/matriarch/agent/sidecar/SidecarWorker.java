@@ -94,7 +94,7 @@ final class SidecarWorker implements Runnable {
     private void step() {
         var alive = process.isAlive();
         if (!alive && upkeep.taken().isPresent()) {
-            upkeep = upkeep.failed("%s has ended: %s".formatted(name, process.lastWords()), ticker.nanos());
+            upkeep = upkeep.failed("%s exited: %s".formatted(name, process.lastWords()), ticker.nanos());
         }
         var move = upkeep.next(wanted, alive, ticker.nanos());
         try {
@@ -121,7 +121,7 @@ final class SidecarWorker implements Runnable {
             case RELOAD -> {
                 var sidecar = wanted.orElseThrow();
                 if (isAccepted(sidecar)) {
-                    LOG.info("{} takes over a new configuration", name);
+                    LOG.info("reloading the configuration of {}", name);
                     upkeep = process.reload(sidecar)
                             .map(why -> upkeep.staying(sidecar, why, ticker.nanos()))
                             .orElseGet(() -> upkeep.following(sidecar));

@@ -34,7 +34,7 @@ public final class Troubles {
             trouble.ifPresentOrElse(
                     what -> LOG.atLevel(what.startsWith(AgentReport.ADVICE) ? Level.INFO : Level.WARN)
                             .log("{}", what),
-                    () -> LOG.info("{} is well again", name));
+                    () -> LOG.info("{} is healthy again", name));
             ear.accept(List.copyOf(all.values()));
         }
     }

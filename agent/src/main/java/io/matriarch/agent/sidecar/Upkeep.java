@@ -89,12 +89,12 @@ record Upkeep(
 
     /** Its own check does not accept this configuration; one that runs goes on with the former. */
     Upkeep refusing(Sidecar sidecar, String why, long nowNanos) {
-        return without(sidecar, "%s refuses its configuration: %s".formatted(sidecar, why), nowNanos);
+        return without(sidecar, "%s rejects its configuration: %s".formatted(sidecar, why), nowNanos);
     }
 
     /** It was to take over this configuration, and goes on with the former: it may lack a port that somebody else has. */
     Upkeep staying(Sidecar sidecar, String why, long nowNanos) {
-        return without(sidecar, "%s goes on with its former configuration: %s".formatted(sidecar, why), nowNanos);
+        return without(sidecar, "%s keeps its previous configuration: %s".formatted(sidecar, why), nowNanos);
     }
 
     private Upkeep without(Sidecar sidecar, String what, long nowNanos) {
@@ -117,7 +117,7 @@ record Upkeep(
     /** It was stopped, for it shall not run or run otherwise; or for its silence, which is a failure like an end. */
     Upkeep stopped(long nowNanos) {
         return silences >= MOST_SILENCES
-                ? failed(trouble.orElse("it does not answer"), nowNanos)
+                ? failed(trouble.orElse("no response"), nowNanos)
                 : new Upkeep(Optional.empty(), refused, failures, notBeforeNanos, sinceNanos, 0, trouble);
     }
 
@@ -145,7 +145,7 @@ record Upkeep(
                 notBeforeNanos,
                 sinceNanos,
                 silences + 1,
-                silences == 0 ? trouble : Optional.of(sidecar + " does not answer"));
+                silences == 0 ? trouble : Optional.of(sidecar + " does not respond"));
     }
 
     private long pauseNanos() {

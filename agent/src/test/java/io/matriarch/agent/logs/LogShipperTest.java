@@ -219,7 +219,7 @@ class LogShipperTest {
         write("logs/postgresql.log", "too old\n");
         shipper.consider(config());
         asserting(SOON, () -> assertThat(metrics()).contains("promtail_dropped_entries_total{src=\"postgres\"} 1\n"));
-        asserting(SOON, () -> assertThat(troubles).containsExactly("Loki refuses lines of logs: it answers 400"));
+        asserting(SOON, () -> assertThat(troubles).containsExactly("Loki rejects log lines: HTTP status 400"));
         answer = 204;
         write("logs/postgresql.log", "new\n");
         asserting(SOON, () -> assertThat(texts()).containsExactly("new"));
@@ -250,7 +250,7 @@ class LogShipperTest {
         answer = 302;
         write("logs/postgresql.log", "one\n");
         shipper.consider(config());
-        asserting(SOON, () -> assertThat(troubles).containsExactly("logs are not sent to Loki: it answers 302"));
+        asserting(SOON, () -> assertThat(troubles).containsExactly("cannot ship logs to Loki: HTTP status 302"));
         answer = 204;
         asserting(SOON, () -> assertThat(texts()).containsExactly("one"));
     }
@@ -262,7 +262,8 @@ class LogShipperTest {
             shipper.consider(config());
             asserting(SOON, () -> assertThat(texts()).containsExactly("one"));
             assertThat(troubles)
-                    .containsExactly("no metrics on 127.0.0.1:%d: Address already in use".formatted(metricsPort));
+                    .containsExactly(
+                            "cannot bind the metrics port 127.0.0.1:%d: Address already in use".formatted(metricsPort));
         }
         asserting(SOON, () -> assertThat(metrics()).contains("promtail_sent_entries_total"));
         asserting(SOON, () -> assertThat(troubles).isEmpty());

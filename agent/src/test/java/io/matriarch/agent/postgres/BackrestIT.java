@@ -126,7 +126,9 @@ class BackrestIT {
             assertThat(before.backups()).isEmpty();
             assertThat(before.trouble().orElseThrow())
                     .as("the former may still be in use elsewhere")
-                    .contains("that of another pg-herd, system " + former.orElseThrow(), "stanza-upgrade");
+                    .contains(
+                            "belongs to another cluster named pg-herd (system identifier " + former.orElseThrow(),
+                            "stanza-upgrade");
             var rebuilt = after(leader.settings(), former);
             var seen = backups(leader).look(rebuilt, true);
             assertThat(seen.trouble()).isEmpty();
@@ -140,7 +142,7 @@ class BackrestIT {
             var old = new Restoration(new RecoveryTarget.EndOfBackup(), Optional.of(label), Optional.empty(), false);
             assertThat(backups(leader).restore(rebuilt, new OperationId("old"), old, _ -> {}))
                     .asString()
-                    .contains("of a former pg-herd");
+                    .contains("belongs to an earlier cluster named pg-herd");
         }
     }
 
@@ -208,10 +210,10 @@ class BackrestIT {
             free.set((5L << 30) + 1);
             assertThat(backups.take(leader.settings(), BackupType.FULL, _ -> {}))
                     .asString()
-                    .contains("no room for a backup of ");
+                    .contains("not enough disk space for a backup of ");
             free.set(1L << 30);
             assertThat(backups.look(leader.settings(), true).trouble().orElseThrow())
-                    .contains("no room for backups and archived WAL", "1.0 GB of 1000 GB are free");
+                    .contains("not enough disk space for backups and archived WAL", "1.0 GB of 1000 GB free");
             var letGo = switchWal(leader);
             awaitArchived(leader, letGo);
 

@@ -96,13 +96,13 @@ class BackupChoiceTest {
                 .isEqualTo(label(1));
         assertThat(choice(Optional.of(OURS), Restoration.to(new RecoveryTarget.Moment(endOf(0)))))
                 .isEqualTo(new BackupChoice.None(
-                        "the repository here has no backup of pg-test from before 2026-01-01T01:00:00Z"));
+                        "this host's repository has no backup of pg-test from before 2026-01-01T01:00:00Z"));
     }
 
     @Test
     void onlyAClusterThatIsBuiltAnewBeginsWithTheDataOfAFormerOne() {
         var old = new Restoration(new RecoveryTarget.EndOfBackup(), Optional.of(label(0)), Optional.empty(), false);
-        assertThat(choice(Optional.of(OURS), old)).asString().contains("is of a former pg-test");
+        assertThat(choice(Optional.of(OURS), old)).asString().contains("belongs to an earlier cluster named pg-test");
         assertThat(choice(Optional.empty(), old)).isInstanceOf(BackupChoice.Found.class);
         var before = Restoration.to(new RecoveryTarget.Moment(endOf(1)));
         assertThat(choice(Optional.of(OURS), before)).isInstanceOf(BackupChoice.None.class);

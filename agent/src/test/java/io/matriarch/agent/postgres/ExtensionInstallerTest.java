@@ -61,7 +61,7 @@ class ExtensionInstallerTest {
         Eventually.asserting(
                 PATIENCE,
                 () -> assertThat(troubles)
-                        .containsExactly(Optional.of("no package has nosuch for PostgreSQL 15;"
+                        .containsExactly(Optional.of("no package provides nosuch for PostgreSQL 15;"
                                 + " apt-get install postgresql-15-cron: sudo: a password is required")));
         assertThat(host.installed).containsExactly("postgresql-15-semver, keeping postgresql-15=15.8");
         installer.close();
@@ -78,7 +78,8 @@ class ExtensionInstallerTest {
         Eventually.asserting(
                 PATIENCE,
                 () -> assertThat(troubles)
-                        .containsExactly(Optional.of("no package for semver: PostgreSQL is not one of Debian's here")));
+                        .containsExactly(Optional.of(
+                                "cannot install semver: PostgreSQL on this host is not from Debian packages")));
         assertThat(host.installed).isEmpty();
         installer.close();
     }

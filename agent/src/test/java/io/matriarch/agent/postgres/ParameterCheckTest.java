@@ -42,7 +42,7 @@ class ParameterCheckTest {
     @Test
     void theReasonOfAFailedStartIsWhatWasFatal() {
         var log = """
-                PostgreSQL ended with exit code 1: 2026-12-17 GMT [1] LOG:  starting
+                PostgreSQL exited with code 1: 2026-12-17 GMT [1] LOG:  starting
                 2026-12-17 GMT [1] FATAL:  could not map anonymous shared memory: Cannot allocate memory
                 2026-12-17 GMT [1] HINT:  This error usually means ...
                 """;

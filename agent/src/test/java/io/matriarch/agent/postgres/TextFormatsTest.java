@@ -56,7 +56,7 @@ class TextFormatsTest {
     void aDamagedControlFileIsNotBelieved() {
         var text = "WARNING: Calculated CRC checksum does not match value stored in file.\n"
                 + CONTROL.formatted("shut down", "2", "0/0", "0");
-        assertThatThrownBy(() -> ControlFile.parse(text)).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> ControlFile.parse(text)).hasMessageContaining("corrupt");
         assertThatThrownBy(() -> ControlFile.parse("nothing")).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -259,7 +259,7 @@ class SidecarKeeperIT {
         keeper.consider(situation(Optional.of("no such option")));
         asserting(
                 FOLLOWS,
-                () -> assertThat(troubles.get()).singleElement().asString().contains("refuses its configuration"));
+                () -> assertThat(troubles.get()).singleElement().asString().contains("rejects its configuration"));
         assertThat(reached()).isEqualTo("pg-side-2");
         keeper.consider(situation(Optional.empty()));
         asserting(FOLLOWS, () -> assertThat(troubles.get()).isEmpty());
@@ -348,7 +348,7 @@ class SidecarKeeperIT {
                 REPLACED,
                 () -> assertThat(troubles.get())
                         .containsExactlyInAnyOrderElementsOf(ALL.stream()
-                                .map(name -> name + " does not answer")
+                                .map(name -> name + " does not respond")
                                 .toList()));
         asserting(REPLACED, () -> {
             assertThat(troubles.get()).isEmpty();
@@ -368,7 +368,7 @@ class SidecarKeeperIT {
         before.forEach(SidecarKeeperIT::freeze);
         leader = "pg-side-2";
         keeper.consider(situation(Optional.empty()));
-        asserting(REPLACED, () -> assertThat(troubles.get()).containsExactly("haproxy does not answer"));
+        asserting(REPLACED, () -> assertThat(troubles.get()).containsExactly("haproxy does not respond"));
         asserting(REPLACED, () -> assertThat(reached()).isEqualTo("pg-side-2"));
         assertThat(processes()).isNotEmpty().doesNotContainAnyElementsOf(before);
         asserting(FOLLOWS, () -> assertThat(troubles.get()).isEmpty());
@@ -452,7 +452,7 @@ class SidecarKeeperIT {
                 () -> assertThat(troubles.get())
                         .singleElement()
                         .asString()
-                        .contains("goes on with its former configuration", own + ":" + OTHER_SERVICE));
+                        .contains("keeps its previous configuration", own + ":" + OTHER_SERVICE));
         assertThat(isSession(client, server)).isTrue();
         assertThat(isReached(own, SERVICE, patient)).isTrue();
 

@@ -65,7 +65,7 @@ class UpkeepTest {
         var refusing = Upkeep.begun(0).running(first, 0).refusing(second, "line 3", SECOND);
         assertThat(refusing.next(Optional.of(second), true, SECOND)).isEqualTo(Move.NOTHING);
         assertThat(refusing.well(Optional.of(second), SECOND).trouble())
-                .contains("tool refuses its configuration: line 3");
+                .contains("tool rejects its configuration: line 3");
         assertThat(refusing.well(Optional.of(first), SECOND).trouble()).isEmpty();
         // What was refused may be taken later: a name resolves again, a file is back.
         assertThat(refusing.next(Optional.of(second), true, 2 * SECOND)).isEqualTo(Move.RELOAD);
@@ -78,7 +78,7 @@ class UpkeepTest {
         var upkeep = Upkeep.begun(0).running(first, 0);
         for (var seconds : List.of(1, 2, 4)) {
             upkeep = upkeep.staying(second, "no port", hour).well(Optional.of(second), hour);
-            assertThat(upkeep.trouble()).contains("tool goes on with its former configuration: no port");
+            assertThat(upkeep.trouble()).contains("tool keeps its previous configuration: no port");
             assertThat(upkeep.next(Optional.of(second), true, hour + seconds * SECOND - 1))
                     .isEqualTo(Move.NOTHING);
             assertThat(upkeep.next(Optional.of(second), true, hour + seconds * SECOND))
@@ -98,7 +98,7 @@ class UpkeepTest {
     void waitsLongerEachTimeThatAProgramFallsSilent() {
         var once = silent(Upkeep.begun(0)).stopped(0);
         assertThat(once.next(Optional.of(first), false, SECOND)).isEqualTo(Move.START);
-        assertThat(once.trouble()).contains(first + " does not answer");
+        assertThat(once.trouble()).contains(first + " does not respond");
         var again = silent(once).stopped(0);
         assertThat(again.next(Optional.of(first), false, SECOND)).isEqualTo(Move.NOTHING);
         assertThat(again.next(Optional.of(first), false, 2 * SECOND)).isEqualTo(Move.START);
@@ -112,6 +112,6 @@ class UpkeepTest {
     void saysThatAProgramIsSilentWhenItIsSoTwice() {
         var silent = Upkeep.begun(0).running(first, 0).silent(first);
         assertThat(silent.trouble()).isEmpty();
-        assertThat(silent.silent(first).trouble()).contains(first + " does not answer");
+        assertThat(silent.silent(first).trouble()).contains(first + " does not respond");
     }
 }

@@ -34,8 +34,8 @@ class ContentsIT {
                     "CREATE DATABASE archive");
 
             assertThat(leader.server().converge())
-                    .isEqualTo(new Outcome.Failed("database archive: ERROR: its tablespace is pg_default:"
-                            + " a database stays where it was made until somebody moves it"));
+                    .isEqualTo(new Outcome.Failed("database archive: ERROR: its tablespace is pg_default;"
+                            + " move it with ALTER DATABASE ... SET TABLESPACE"));
             assertThat(leader.query("SELECT spcname FROM pg_tablespace t JOIN pg_database d ON dattablespace = t.oid"
                             + " WHERE datname = 'shop'"))
                     .isEqualTo("fast disk");
@@ -63,10 +63,9 @@ class ContentsIT {
                     assertThat(shortfalls(leader))
                             .containsExactly(
                                     new Shortfall(
-                                            "role app: ERROR: SET FALSE of team: PostgreSQL has that from version 16 on",
-                                            true),
+                                            "role app: ERROR: SET FALSE of team requires PostgreSQL 16 or later", true),
                                     new Shortfall(
-                                            "role app: ERROR: INHERIT FALSE of team: PostgreSQL has that from version 16 on",
+                                            "role app: ERROR: INHERIT FALSE of team requires PostgreSQL 16 or later",
                                             true));
                 }
             }
@@ -179,7 +178,7 @@ class ContentsIT {
                         """);
         try (var herd = Herd.of(2, "", declared.spec().settings(), declared.passwords())) {
             var leader = running(herd);
-            assertThat(leader.server().drift(Herd.LIMIT).problem()).contains("roles and databases are being made");
+            assertThat(leader.server().drift(Herd.LIMIT).problem()).contains("roles and databases are being applied");
             Herd.assertDone(leader.server().converge());
             assertThat(leader.server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
 
@@ -201,7 +200,7 @@ class ContentsIT {
                             "role app",
                             "database shop",
                             "extension hstore in shop",
-                            "passwords for the pooler in shop");
+                            "PgBouncer's auth_query function in shop");
             assertThat(drift.differences())
                     .contains("database shop: ALTER DATABASE \"shop\" OWNER TO \"app\"")
                     .anyMatch(what -> what.startsWith("role app: ALTER ROLE \"app\" LOGIN")

@@ -202,7 +202,7 @@ class ConvergenceTest {
                 Map.of(APP, granted(there)),
                 15);
         assertThat(steps).hasSize(2).contains("GRANT \"dbrole_admin\" TO \"app\" WITH ADMIN OPTION");
-        assertThat(steps.getFirst()).contains("SET FALSE of dbrole_admin: PostgreSQL has that from version 16 on");
+        assertThat(steps.getFirst()).contains("SET FALSE of dbrole_admin requires PostgreSQL 16 or later");
     }
 
     private static List<RoleSpec> memberships(String declared) {
@@ -341,7 +341,7 @@ class ConvergenceTest {
                 .startsWith(made + " TABLESPACE \"fast disk\" STRATEGY FILE_COPY CONNECTION LIMIT -1")
                 .last()
                 .asString()
-                .contains("icu_rules: PostgreSQL has that from version 16 on");
+                .contains("icu_rules requires PostgreSQL 16 or later");
         assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 14)))
                 .startsWith(made + " TABLESPACE \"fast disk\" CONNECTION LIMIT -1");
     }

@@ -60,7 +60,7 @@ class ExtensionsIT {
                         PATIENCE,
                         () -> assertThat(troubles)
                                 .containsExactly(
-                                        Optional.of("no package has nosuch for PostgreSQL " + programs.major())));
+                                        Optional.of("no package provides nosuch for PostgreSQL " + programs.major())));
                 assertThat(server.converge())
                         .isInstanceOfSatisfying(
                                 Outcome.Failed.class,

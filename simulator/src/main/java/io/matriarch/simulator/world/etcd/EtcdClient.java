@@ -103,7 +103,8 @@ final class EtcdClient {
         private void next() {
             var left = endNanos - etcd.time.nowNanos();
             if (turn == MEMBERS.length || left <= 0) {
-                then.accept(new EtcdReply.Silence<>(turn == 0 ? "no time left to ask" : "no answer in time"));
+                then.accept(
+                        new EtcdReply.Silence<>(turn == 0 ? "timed out before any endpoint was tried" : "timed out"));
                 return;
             }
             var limitNanos = etcd.time.nowNanos() + left / (MEMBERS.length - turn);

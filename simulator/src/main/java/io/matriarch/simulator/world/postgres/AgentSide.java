@@ -117,7 +117,7 @@ final class AgentSide {
     /** A work on a server of which no process may be left; {@code state} is what a look says meanwhile. */
     void during(@Nullable ServerState state, Consumer<WorkResult> done, Consumer<Consumer<WorkResult>> work) {
         if (server.isRunning() || server.lingers()) {
-            done.accept(failed("processes of this data directory are still there"));
+            done.accept(failed("processes are still running in the data directory"));
             return;
         }
         activity = state;

@@ -20,7 +20,9 @@ final class Canaries {
         if (server.phase() == Server.Phase.DOWN) {
             agent.after(REFUSAL_NANOS, () -> done.accept(new Outcome.TimedOut("connection refused")));
         } else if (rule.isPresent() && !server.commits.follows(rule.get())) {
-            agent.after(REFUSAL_NANOS, () -> done.accept(new Outcome.Failed("PostgreSQL counts by others")));
+            agent.after(
+                    REFUSAL_NANOS,
+                    () -> done.accept(new Outcome.Failed("synchronous_standby_names differs from the expected value")));
         } else {
             var sent = agent.machine.time.nowNanos();
             server.take(BYTES, rule.isPresent(), answer -> {

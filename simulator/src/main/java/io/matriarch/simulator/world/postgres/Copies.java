@@ -68,8 +68,8 @@ final class Copies {
         var there = disk.data();
         var theirs = source.data();
         if (there != null && !there.system.equals(theirs.system)) {
-            ended.accept(AgentSide.failed("the data directory here is of another system, " + there.system + "; that of "
-                    + leader.instance() + " is " + theirs.system));
+            ended.accept(AgentSide.failed("the local data directory has system identifier " + there.system
+                    + "; that of " + leader.instance() + " is " + theirs.system));
             return;
         }
         if (agent.server.isOfSameCluster(keeps)) {
@@ -115,7 +115,8 @@ final class Copies {
                         case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> ended.accept(AgentSide.done());
                         case Fit.WalRemoved(var why) -> ended.accept(AgentSide.failed(why));
                         case Fit.Foreign(var theirs) ->
-                            ended.accept(AgentSide.failed(leader.instance() + " is of another system, " + theirs));
+                            ended.accept(AgentSide.failed(
+                                    leader.instance() + " has a different system identifier: " + theirs));
                         case Fit.Unknown(var why) -> ended.accept(AgentSide.timedOut(why));
                         case Fit.Untold _ -> ended.accept(AgentSide.failed("the end of the WAL here cannot be told"));
                         case Fit.Ahead _ ->
@@ -132,7 +133,7 @@ final class Copies {
     private void quarantine(Runnable then, Consumer<WorkResult> ended) {
         agent.after(QUARANTINE_NANOS, () -> {
             if (agent.machine.diskIsFull()) {
-                ended.accept(AgentSide.failed("no room to keep the diverged WAL"));
+                ended.accept(AgentSide.failed("not enough disk space to quarantine the diverged WAL"));
                 return;
             }
             then.run();
@@ -214,7 +215,7 @@ final class Copies {
     }
 
     private void spoil() {
-        disk.spoil("a pg_rewind was interrupted");
+        disk.spoil("pg_rewind was interrupted");
     }
 
     // Deletion

@@ -27,7 +27,7 @@ final class Counting {
     void count(SyncRule rule, boolean first, Consumer<WorkResult> done) {
         agent.after(FILE_NANOS, () -> {
             if (agent.disk.data() == null || agent.machine.diskIsFull()) {
-                done.accept(counted(new Outcome.Failed("its configuration cannot be written"), Optional.empty()));
+                done.accept(counted(new Outcome.Failed("cannot write the PostgreSQL configuration"), Optional.empty()));
                 return;
             }
             var waited = !(agent.disk.waitsFor() instanceof SyncRule.Off);
@@ -43,7 +43,7 @@ final class Counting {
             }
             lifecycle.ask(
                     PATIENCE_NANOS,
-                    "PostgreSQL does not take over for whom to wait",
+                    "PostgreSQL has not applied the new synchronous_standby_names",
                     result -> done.accept(counted(((WorkResult.Plain) result).outcome(), Optional.empty())),
                     () -> answer(first, done));
         });
@@ -72,7 +72,7 @@ final class Counting {
             agent.after(
                     PATIENCE_NANOS,
                     () -> done.accept(counted(
-                            new Outcome.TimedOut("PostgreSQL does not say where its WAL ends"), Optional.empty())));
+                            new Outcome.TimedOut("PostgreSQL has not reported its WAL position"), Optional.empty())));
         } else {
             server.commits.flushAllAnd(CANARY_BYTES);
             done.accept(counted(new Outcome.Done(), Optional.of(new Lsn(server.data().flushed))));

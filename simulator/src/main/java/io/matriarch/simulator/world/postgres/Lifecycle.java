@@ -46,7 +46,7 @@ final class Lifecycle {
         agent.during(ServerState.INITIALIZING, done, ended -> {
             var machine = agent.machine;
             if (!(agent.disk.inspect(false) instanceof DataDirectory.Absent)) {
-                ended.accept(AgentSide.failed("there is a data directory already"));
+                ended.accept(AgentSide.failed("a data directory already exists"));
                 return;
             }
             agent.after(machine.draw(machine.calibration.initdb()), () -> {
@@ -97,9 +97,9 @@ final class Lifecycle {
 
     private void launch(Role role, @Nullable Upstream leader, int killsBefore, Consumer<WorkResult> ended) {
         if (agent.kills != killsBefore) {
-            ended.accept(AgentSide.failed("fenced while it started"));
+            ended.accept(AgentSide.failed("PostgreSQL was fenced during startup"));
         } else if (agent.machine.diskIsFull()) {
-            ended.accept(AgentSide.failed("PostgreSQL ended with exit code 1: FATAL:  could not write lock file"
+            ended.accept(AgentSide.failed("PostgreSQL exited with code 1: FATAL:  could not write lock file"
                     + " \"postmaster.pid\": No space left on device"));
         } else {
             server.start(role == Role.PRIMARY, leader);
@@ -110,7 +110,7 @@ final class Lifecycle {
                     () -> ended.accept(
                             server.isRunning() && server.incarnation() == mine
                                     ? AgentSide.done()
-                                    : AgentSide.failed("PostgreSQL ended with exit code 9")));
+                                    : AgentSide.failed("PostgreSQL exited with code 9")));
         }
     }
 
@@ -129,7 +129,7 @@ final class Lifecycle {
         agent.after(FILE_NANOS, () -> {
             var data = agent.disk.data();
             if (data == null || !data.standby) {
-                done.accept(AgentSide.failed("it is no standby"));
+                done.accept(AgentSide.failed("PostgreSQL is not a standby"));
                 return;
             }
             server.configure(Parameters.of(settings));
@@ -154,7 +154,7 @@ final class Lifecycle {
         agent.after(FILE_NANOS, () -> {
             var data = agent.disk.data();
             if (data == null || !data.standby) {
-                done.accept(AgentSide.failed("it is no standby"));
+                done.accept(AgentSide.failed("PostgreSQL is not a standby"));
                 return;
             }
             server.configure(Parameters.of(settings));
@@ -167,7 +167,7 @@ final class Lifecycle {
         if (!server.receiver.isThere() && !agent.machine.fsyncIsStalled()) {
             done.accept(AgentSide.done());
         } else if (patienceNanos <= 0) {
-            done.accept(AgentSide.timedOut("its WAL receiver did not end"));
+            done.accept(AgentSide.timedOut("the WAL receiver did not exit"));
         } else {
             agent.after(FILE_NANOS, () -> awaitDetached(patienceNanos - FILE_NANOS, done));
         }
@@ -190,10 +190,9 @@ final class Lifecycle {
         if (server.isWritable() && !server.isHung() && !server.isExhausted()) {
             agent.after(agent.machine.draw(agent.machine.calibration.look()), () -> done.accept(AgentSide.done()));
         } else if (agent.disk.data() == null) {
-            agent.after(1, () -> done.accept(AgentSide.failed("the promote file cannot be written")));
+            agent.after(1, () -> done.accept(AgentSide.failed("cannot write the promote file")));
         } else if (!server.isRunning()) {
-            agent.after(
-                    FILE_NANOS, () -> done.accept(AgentSide.failed("PostgreSQL ended while it was being promoted")));
+            agent.after(FILE_NANOS, () -> done.accept(AgentSide.failed("PostgreSQL exited during promotion")));
         } else {
             new Promotion(patience, done).begin();
         }
@@ -221,11 +220,11 @@ final class Lifecycle {
 
         private void look() {
             if (server.incarnation() != mine) {
-                done.accept(AgentSide.failed("PostgreSQL ended while it was being promoted"));
+                done.accept(AgentSide.failed("PostgreSQL exited during promotion"));
             } else if (server.isWritable() && !server.isHung() && !server.isExhausted()) {
                 done.accept(AgentSide.done());
             } else if (agent.machine.localNanos() >= deadlineNanos) {
-                done.accept(AgentSide.timedOut("promoting took more than " + patience));
+                done.accept(AgentSide.timedOut("promotion took more than " + patience));
             } else {
                 agent.after(BETWEEN_LOOKS_NANOS, this::look);
             }
@@ -271,7 +270,7 @@ final class Lifecycle {
     void checkpoint(Consumer<WorkResult> done) {
         ask(
                 CHECKPOINT_PATIENCE_NANOS,
-                "the checkpoint took more than PT10M",
+                "the checkpoint took more than 10 min",
                 done,
                 () -> agent.after(
                         agent.machine.draw(agent.machine.calibration.fastShutdown()) / 2,
@@ -282,7 +281,7 @@ final class Lifecycle {
         if (server.phase() != Server.Phase.RUNNING) {
             done.accept(AgentSide.failed("This connection has been closed."));
         } else if (patienceNanos <= 0) {
-            done.accept(AgentSide.timedOut("the checkpoint took more than PT10M"));
+            done.accept(AgentSide.timedOut("the checkpoint took more than 10 min"));
         } else if (!server.isHung() && server.checkpoint()) {
             done.accept(AgentSide.done());
         } else {
@@ -291,7 +290,7 @@ final class Lifecycle {
     }
 
     void converge(ServerSettings settings, Consumer<WorkResult> done) {
-        var tooLong = "roles and databases are not what was declared within PT5M";
+        var tooLong = "the declared roles and databases were not applied within 5 min";
         ask(server.isPrimary() ? CONVERGENCE_PATIENCE_NANOS : SLOTS_PATIENCE_NANOS, tooLong, done, () -> {
             if (server.phase() != Server.Phase.RUNNING) {
                 done.accept(AgentSide.failed("This connection has been closed."));

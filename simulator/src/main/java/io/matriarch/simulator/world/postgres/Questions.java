@@ -33,7 +33,7 @@ final class Questions {
         var machine = agent.machine;
         var found = peers.at(leader.address()).map(VirtualPostgres::server);
         if (found.isEmpty() || !isHeard(found.get())) {
-            agent.after(PATIENCE_NANOS, () -> then.accept(new Answer.None("no answer in time")));
+            agent.after(PATIENCE_NANOS, () -> then.accept(new Answer.None("timed out")));
             return;
         }
         var peer = found.get();
@@ -42,11 +42,11 @@ final class Questions {
         var takes = 2 * thereAndBack + machine.draw(machine.calibration.look());
         agent.after(Math.min(takes, PATIENCE_NANOS), () -> {
             if (takes > PATIENCE_NANOS) {
-                then.accept(new Answer.None("no answer in time"));
+                then.accept(new Answer.None("timed out"));
             } else if (isHeard(peer)) {
                 then.accept(answer(peer));
             } else {
-                agent.after(PATIENCE_NANOS, () -> then.accept(new Answer.None("no answer in time")));
+                agent.after(PATIENCE_NANOS, () -> then.accept(new Answer.None("timed out")));
             }
         });
     }
@@ -77,7 +77,7 @@ final class Questions {
     void fit(Upstream leader, Consumer<Fit> then) {
         var data = agent.disk.data();
         if (data == null) {
-            agent.after(1, () -> then.accept(new Fit.Unknown("the data directory here cannot be read")));
+            agent.after(1, () -> then.accept(new Fit.Unknown("cannot read the local data directory")));
             return;
         }
         ownEnd(known -> ask(
@@ -128,7 +128,7 @@ final class Questions {
         agent.server.settle();
         var ours = agent.disk.data();
         if (ours == null) {
-            return new Fit.Unknown("the data directory here cannot be read");
+            return new Fit.Unknown("cannot read the local data directory");
         }
         var end = new Lsn(ours.written);
         var our = new Fitness.Past(ours.system, ours.branch.history(), end);

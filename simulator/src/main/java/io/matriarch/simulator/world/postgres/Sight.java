@@ -57,7 +57,7 @@ final class Sight {
         if (!server.isRunning()) {
             lookAtDisk(done);
         } else if (server.isHung()) {
-            done.accept(silent("no answer in time"));
+            done.accept(silent("timed out"));
         } else {
             switch (server.phase()) {
                 case DOWN -> lookAtDisk(done);
@@ -87,7 +87,7 @@ final class Sight {
                     ServerState.UNKNOWN,
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.of("processes without a postmaster are left"));
+                    Optional.of("processes are still running without a postmaster"));
         }
         if (server.isRunning()) {
             return of(ServerState.STARTING, Optional.empty());
