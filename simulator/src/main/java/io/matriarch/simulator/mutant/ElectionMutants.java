@@ -33,13 +33,13 @@ final class ElectionMutants {
         return List.of(
                 mutant(
                         "hanging-commits-unnoticed",
-                        "a leader whose disk stands still counts as well as long as it answers",
+                        "a primary with stalled disk I/O counts as healthy as long as it answers queries",
                         strike(1, 3, 44, new Fault.FsyncStalled(Target.LEADER)),
                         Invariant.OUTAGE_WITHIN_RTO,
                         alwaysReturn("agent.Singing#commitsHangFor", FALSE)),
                 mutant(
                         "preference-ignored",
-                        "of two standbys that have the same WAL the one with the lower failover_priority is promoted",
+                        "of two standbys with the same WAL, the one with the lower failover_priority is promoted",
                         new Exposure.WithOneOffline(drawn("host-crashed")),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn("protocol.spec.InstanceSpec#priority", NONE)),
@@ -73,59 +73,59 @@ final class ElectionMutants {
                         alwaysReturn(RANKING + "isBehindInTimeline", FALSE)),
                 mutant(
                         "stale-positions",
-                        "what standbys said before the leader failed counts as what they have now",
+                        "WAL positions reported before the primary failed are treated as current",
                         aLaggardAndTheLeaderDies(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         callYields(RANKING + "objection", "failover.NodeView#reportedAfter", TRUE),
                         callYields(ASYNC + "isWaitingForReports", "failover.NodeView#reportedAfter", TRUE)),
                 mutant(
                         "nobody-is-waited-for",
-                        "the first standby that answers is promoted, whatever the others have",
+                        "the first standby that reports is promoted, without waiting for the others",
                         aLaggardAndTheLeaderDies(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn(ASYNC + "isWaitingForReports", FALSE)),
                 mutant(
                         "lag-cap-ignored",
-                        "a standby is promoted however much WAL it lacks",
+                        "a standby is promoted regardless of its replication lag",
                         strike(0.5, 1, 90, new Fault.ReplicationBroken(Target.ALL))
                                 .and(66, 70, 40, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("failover.CandidateRanking$Bar#mayLackBytes", new Constant.Whole(Long.MAX_VALUE))),
                 mutant(
                         "crashed-leader-not-compared",
-                        "when PostgreSQL has crashed a standby is promoted that lacks some of its WAL",
+                        "after a PostgreSQL crash, a standby is promoted that lacks some of the primary's WAL",
                         strike(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
                                 .and(10, 20, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(ASYNC + "whenStopped", ASYNC + "rank", 2, HOOKS + "anyLack")),
                 mutant(
                         "complete-standby-passed-over",
-                        "a crashed leader is restarted where it is although a standby has all of its WAL",
+                        "a crashed primary is restarted in place although a standby has all of its WAL",
                         drawn("postmaster-killed"),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn(RANKING + "bestOfAll", EMPTY)),
                 mutant(
                         "silence-is-death",
-                        "a leader that the orchestrator cannot reach is replaced although it holds the leader key",
+                        "a primary that the orchestrator cannot reach is replaced although it holds the leader key",
                         strike(1, 5, 35, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 5, 35, new Fault.CutFromPeers(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(ASYNC + "whenUnreachable", "failover.Observations#key", HOOKS + "unheld")),
                 mutant(
                         "served-standbys-ignored",
-                        "standbys that still receive WAL do not speak for the leader",
+                        "standbys that still receive WAL are ignored as evidence that the primary is running",
                         aLeaderThatOutlivesItsLease(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("failover.Fencing#standbysStillServed", NO_ONE)),
                 mutant(
                         "restart-taken-for-a-loss",
-                        "a leader that an operator has restarted is replaced",
+                        "a primary is replaced while an operator restarts it",
                         strike(1, 10, 0, new Fault.Restart(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("failover.LeaderCondition#isBeingRestarted", FALSE)),
                 mutant(
                         "fence-left-out",
-                        "a leader whose host answers is replaced without PostgreSQL being killed there",
+                        "a primary whose host is reachable is replaced without fencing over SSH",
                         anAgentThatDiesAgainAndAgainAsItsLeaseRunsOut(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields(
@@ -133,25 +133,25 @@ final class ElectionMutants {
                         alwaysReturn("failover.Fencing#standbysStillServed", NO_ONE)),
                 mutant(
                         "fence-without-answer-is-done",
-                        "a fence that gave no answer counts as one that succeeded",
+                        "fencing that timed out counts as successful",
                         theLeaseRunsOutWhileLoginsHang(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall("cluster.Sightings#add", "node.NodeNews$FenceEnded#outcome", HOOKS + "hopeful")),
                 mutant(
                         "fence-remembered",
-                        "who was fenced once, and has come back since, is not fenced again",
+                        "an instance that was fenced once and has rejoined is not fenced again",
                         aLeaderIsFencedComesBackAndFreezesAgain(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         mapArgument("failover.NodeView#attached", "failover.NodeView#<init>", 9, HOOKS + "fencedOnce")),
                 mutant(
                         "absent-candidate",
-                        "a standby is promoted whose agent is out of reach, by what it said before",
+                        "a standby whose agent is unreachable is promoted on its last report",
                         theCandidateDiesInAPause(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         callYields(RANKING + "objection", "failover.NodeView#isAttached", TRUE)),
                 mutant(
                         "end-of-wal-too-low",
-                        "the end of a crashed leader's WAL is taken for lower than it is",
+                        "the end of a crashed primary's WAL is reported too low",
                         drawn("postmaster-killed"),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
@@ -161,13 +161,13 @@ final class ElectionMutants {
                                 "simulator.mutant.LeaseHooks#aLittleLess")),
                 mutant(
                         "heir-overlooked",
-                        "nobody sees that one that was given up has taken the leader key after all",
+                        "the orchestrator misses that the candidate of an aborted failover has acquired the leader key",
                         oneThatWasGivenUpTakesTheKey(),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("failover.Confirmation#heir", EMPTY)),
                 mutant(
                         "force-overrules-fencing",
-                        "an operator can force a failover although the old leader may live",
+                        "an operator can force a failover although the old primary may still accept writes",
                         aLeaderThatOutlivesItsLease().and(13, 17, 0, new Fault.ForcedFailover()),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn(POLICY + "signsOfLife", EMPTY)),
@@ -179,13 +179,13 @@ final class ElectionMutants {
                         alwaysReturn(POLICY + "whenPaused", EMPTY)),
                 mutant(
                         "same-candidate-for-ever",
-                        "who was tried in vain is tried again",
+                        "a candidate whose promotion failed is chosen again",
                         aCandidateCannotLead(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn("protocol.cluster.Suspicion#triedInVain", NO_ONE)),
                 mutant(
                         "switchover-loses-wal",
-                        "the successor of a switchover does not wait until it has all WAL of the leader",
+                        "the candidate of a switchover does not wait for all of the primary's WAL",
                         // What was acknowledged last does not come out of the leader before it has ended.
                         strike(3, 4, 30, new Fault.WalSenderHung(Target.ALL)).and(4.5, 5, 0, new Fault.Switchover()),
                         Invariant.LOSS_WITHIN_RPO,

@@ -25,7 +25,7 @@ final class FailsafeMutants {
         return List.of(
                 mutant(
                         "one-has-not-consented",
-                        "a leader goes on without etcd although one member has promised nothing",
+                        "a primary continues without etcd although one member has not acknowledged its failsafe request",
                         strike(1, 3, 40, new Fault.CutFromOrchestrators(Target.STANDBY))
                                 .and(4, 8, 35, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
@@ -33,7 +33,7 @@ final class FailsafeMutants {
                         alwaysReturn("agent.Failsafe#isEverybody", TRUE)),
                 mutant(
                         "promise-counts-from-its-answer",
-                        "a leader goes on by what it was promised from when that came, and not from when it asked",
+                        "the failsafe write deadline is counted from the acknowledgement instead of the request",
                         strike(1, 3, 40, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
@@ -43,32 +43,32 @@ final class FailsafeMutants {
                                 "simulator.mutant.LeaseHooks#aLeaseFromThen")),
                 mutant(
                         "promised-and-takes-the-key",
-                        "a member that has promised to take no leader key takes it when it is told to lead",
+                        "a member acquires the leader key while its failsafe acknowledgement is still valid",
                         anHeirWhileThePromiseHolds(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         alwaysReturn("agent.Failsafe#abstains", FALSE)),
                 mutant(
                         "promise-forgotten",
-                        "an agent that was restarted does not keep what its predecessor had promised",
+                        "a restarted agent forgets its failsafe acknowledgement",
                         anHeirWhileThePromiseHolds().and(13.5, 13.9, 0, new Fault.AgentKilled(Target.ALL)),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         callYields("agent.Accord#found", "agent.Pledge#abstains", EMPTY)),
                 mutant(
                         "promised-before-it-is-written",
-                        "a member says that it takes no leader key before that is on disk",
+                        "a member sends a failsafe acknowledgement before persisting it",
                         kept("etcd-away"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         alwaysReturn("agent.Failsafe#isSaved", TRUE)),
                 mutant(
                         "chosen-without-etcd",
-                        "another is chosen although nobody could take the leader key, and the leader would start again",
+                        "a standby is chosen while etcd is unreachable, instead of restarting the primary in place",
                         strike(1, 3, 50, new Fault.EtcdQuorumLost())
                                 .and(14, 20, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn("failover.WithoutEtcd#isEverybody", FALSE)),
                 mutant(
                         "key-given-back-for-ever",
-                        "who could not give the leader key back goes on trying after its lease is over, and promises nothing",
+                        "an agent keeps trying to release the leader key after its lease has expired, and acknowledges no failsafe request",
                         kept("former-leader-promises"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields("agent.LeaseKeeping#released", "agent.Holding#untilNanos", NEVER)));

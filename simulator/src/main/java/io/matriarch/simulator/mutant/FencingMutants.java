@@ -32,32 +32,32 @@ final class FencingMutants {
         return List.of(
                 mutant(
                         "no-fence",
-                        "PostgreSQL is not killed when authority has run out",
+                        "PostgreSQL is not killed when its write deadline passes",
                         strike(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER)).whileOneIsNotHeard(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.Holding#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
                 mutant(
                         "promoted-by-hand-unnoticed",
-                        "a standby that somebody has promoted by hand is not held to a lease",
+                        "a manually promoted standby accepts writes without a lease",
                         kept("promoted-by-hand"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         callYields("agent.ServerNews#observedUp", "protocol.agent.PostgresReport#isWritable", FALSE)),
                 mutant(
                         "no-deadman",
-                        "nobody kills PostgreSQL when its agent is frozen",
+                        "the watchdog process does not kill PostgreSQL when the agent is frozen",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.deadman.Vigil#isOver", FALSE)),
                 mutant(
                         "writes-before-the-deadman",
-                        "a server comes to accept writes before its deadman has been told until when",
+                        "a server accepts writes before the watchdog process has its write deadline",
                         drawn("host-crashed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.Turn#isGuarded", TRUE),
                         callYields("agent.Turn#serve", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "deadline-from-the-wrong-clock",
-                        "the deadman is told a deadline of the wall clock, which its own never reaches",
+                        "the watchdog process is given a wall-clock deadline, which its own clock never reaches",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument("agent.Turn#end", "agent.Action$MoveDeadline#<init>", 0, HOOKS + "byTheWallClock"),
@@ -65,25 +65,25 @@ final class FencingMutants {
                                 "agent.AgentDecider#absorb", "agent.Turn#acknowledged", 0, HOOKS + "fromTheWallClock")),
                 mutant(
                         "deadman-hears-good-news-only",
-                        "the deadman is told when authority lasts longer, and not when it ends earlier",
+                        "the watchdog process is told when the write deadline is extended, but not when it is shortened",
                         drawn("machine-stalled"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall("agent.Turn#end", "java.util.Optional#equals", HOOKS + "isNoLater")),
                 mutant(
                         "killed-for-a-switchover",
-                        "a leader that is well is killed as soon as another is to lead",
+                        "a healthy primary is killed as soon as a switchover starts",
                         drawn("switchover"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields("agent.LeaseKeeping#isSucceededWhileStarting", "agent.AgentState$Duty#isAt", TRUE)),
                 mutant(
                         "starts-though-another-shall-lead",
-                        "a primary that is coming up is not killed when another is to lead",
+                        "a starting primary is not killed when another instance is to be promoted",
                         kept("restarted-and-replaced"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.LeaseKeeping#isSucceededWhileStarting", FALSE)),
                 mutant(
                         "grace-longer-than-what-was-left",
-                        "a restarted agent gives a primary its whole grace, whatever its predecessor had left",
+                        "a restarted agent grants a primary the full grace period, regardless of the remaining lease time",
                         strike(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(7, 9, 0, new Fault.AgentKilled(Target.LEADER))
                                 .whileOneIsNotHeard(),
@@ -92,19 +92,19 @@ final class FencingMutants {
                                 "agent.Holding#grace", "agent.deadman.Vigil$Guard#untilNanos", HOOKS + "muchLater")),
                 mutant(
                         "whole-grace-without-a-deadman",
-                        "a restarted agent that nobody can tell what was left of the lease gives a primary its whole grace",
+                        "a restarted agent that cannot learn the remaining lease time grants a primary the full grace period",
                         kept("agent-and-deadman-killed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         callYields("agent.Holding#grace", "java.util.Optional#isPresent", FALSE)),
                 mutant(
                         "lease-not-remembered",
-                        "a restarted agent does not know of the lease, and never gives the key back",
+                        "a restarted agent forgets its lease and never releases the leader key",
                         kept("agent-killed-as-it-gives-way"),
                         Invariant.NO_OPERATION_STUCK,
                         skipCall("agent.PersistentState#copyLease", "agent.Pledge#withLease")),
                 mutant(
                         "margin-zero",
-                        "authority lasts as long as the lease, which a clock that is a little slow outlives",
+                        "the write deadline has no margin, so a primary with a slightly slow clock outlives its lease",
                         strike(0.5, 1, 44, new Fault.ClockRate(Target.LEADER, 0.88))
                                 .and(2, 15, 29, new Fault.CutFromEtcd(Target.LEADER))
                                 .whileOneIsNotHeard(),
@@ -112,7 +112,7 @@ final class FencingMutants {
                         callYields("agent.LeaseKeeping#authorityOf", "protocol.agent.LeaseTimings#margin", ZERO)),
                 mutant(
                         "clock-from-the-answer",
-                        "authority counts from when a keepalive was answered, not from when it was sent",
+                        "the write deadline is counted from the keepalive response instead of the request",
                         anAnswerThatWaitedForAFrozenAgent(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
@@ -124,19 +124,19 @@ final class FencingMutants {
                                 HOOKS + "whenAnswered")),
                 mutant(
                         "key-kept-after-demotion",
-                        "the leader key is kept alive although PostgreSQL has been stopped for a successor",
+                        "the leader key is still renewed after the primary was demoted",
                         drawn("switchover"),
                         Invariant.OUTAGE_WITHIN_RTO,
                         alwaysReturn("agent.LeaseKeeping#isToBeReleased", FALSE)),
                 mutant(
                         "key-released-before-stop",
-                        "the leader key is given back while PostgreSQL still accepts writes",
+                        "the leader key is released while PostgreSQL still accepts writes",
                         drawn("switchover"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         callYields("agent.LeaseKeeping#isToBeReleased", "agent.ServerView#mayWrite", FALSE)),
                 mutant(
                         "resume-unchecked",
-                        "a restarted agent takes the lease of its predecessor for a valid one without asking etcd",
+                        "a restarted agent assumes that its previous lease is valid without asking etcd",
                         strike(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(7, 12, 0, new Fault.AgentKilled(Target.LEADER))
                                 .whileOneIsNotHeard(),
@@ -145,7 +145,7 @@ final class FencingMutants {
                         mapArgument("agent.Holding#found", "agent.Holding#<init>", 3, HOOKS + "aLeaseFromNow")),
                 mutant(
                         "grace-without-end",
-                        "a primary that an agent finds running is left alone although etcd cannot be asked",
+                        "an agent leaves a running primary writable indefinitely while etcd is unreachable",
                         strike(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(4, 10, 0, new Fault.AgentKilled(Target.LEADER))
                                 .whileOneIsNotHeard(),
@@ -153,33 +153,33 @@ final class FencingMutants {
                         mapArgument("agent.Holding#found", "agent.Holding#<init>", 4, HOOKS + "forGood")),
                 mutant(
                         "stale-epoch-accepted",
-                        "an agent does what it is told in an epoch that is over",
+                        "an agent executes commands of a stale epoch",
                         anOldOrderAfterTheNew(),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
                         callYields("agent.Orders#assign", "protocol.id.Epoch#isBefore", FALSE)),
                 mutant(
                         "epoch-not-compared-in-etcd",
-                        "the leader key is taken for any epoch, also one below what etcd has recorded",
+                        "the leader key can be acquired for an epoch below the one that etcd records",
                         anOldLeaderThatNobodyCanTell(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#isBefore", FALSE),
                         callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#equals", FALSE)),
                 mutant(
                         "key-taken-from-its-holder",
-                        "the leader key is taken although another holds it",
+                        "the leader key is acquired although another instance holds it",
                         strike(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 10, 0, new Fault.ForcedFailover()),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         callYields("lease.LeadershipRule#holderAmong", "java.lang.String#equals", TRUE)),
                 mutant(
                         "deleted-key-is-lost",
-                        "a leader whose key somebody has deleted stops, although its lease runs and nobody else has led",
+                        "a primary stops when its leader key is deleted, although its lease is valid and no other instance was promoted",
                         kept("leader-key-deleted"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("lease.LeadershipRule#isDeleted", FALSE)),
                 mutant(
                         "fenced-and-forgotten",
-                        "nobody connects again to a host on which PostgreSQL was killed over SSH",
+                        "the orchestrator never reconnects to a host that it fenced over SSH",
                         kept("agent-cannot-be-started"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         skipCall("node.NodeSupervisor#onFenceSaid", "node.NodeSupervisor#open")),
@@ -192,7 +192,7 @@ final class FencingMutants {
                         callYields("agent.Turn#serve", "agent.Turn#hasAuthorityFor", TRUE)),
                 mutant(
                         "silence-of-etcd-is-a-yes",
-                        "a keepalive that etcd did not answer counts as one that it did",
+                        "a keepalive that timed out counts as successful",
                         drawn("cut-from-etcd"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall(
@@ -201,7 +201,7 @@ final class FencingMutants {
                                 HOOKS + "silenceIsConsent")),
                 mutant(
                         "silence-of-etcd-is-a-no",
-                        "a single keepalive that etcd did not answer ends authority",
+                        "a single keepalive that timed out ends the lease",
                         electionsOfEtcd(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(

@@ -21,31 +21,31 @@ final class HasteMutants {
         return List.of(
                 mutant(
                         "suspected-after-one-heartbeat",
-                        "a leader is suspected as soon as its link is lost",
+                        "a primary is suspected as soon as the connection to its agent is lost",
                         drawn("agent-broken"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields("failover.LeaderCondition#whenDetached", "failover.Timings#silence", ZERO)),
                 mutant(
                         "fenced-without-a-pause",
-                        "a host that says at once that nothing can be ended there is asked over and over",
+                        "fencing that fails immediately is retried without a delay",
                         kept("fence-fails"),
                         Invariant.NO_FLAPPING,
                         callYields("cluster.Crew#fence", "java.util.Optional#isPresent", FALSE)),
                 mutant(
                         "looks-without-a-pause",
-                        "an agent looks at its server over and over",
+                        "an agent runs health checks without a delay between them",
                         drawn("calm"),
                         Invariant.NO_FLAPPING,
                         alwaysReturn("agent.Reporting#interval", ZERO)),
                 mutant(
                         "connects-without-a-pause",
-                        "a host on which no agent can be started is tried over and over",
+                        "a host on which the agent cannot start is retried without a delay",
                         kept("fence-fails"),
                         Invariant.NO_FLAPPING,
                         callYields("node.NodeSupervisor#onLost", "node.Backoff#delay", ZERO)),
                 mutant(
                         "parameters-everywhere-at-once",
-                        "other parameters count as everywhere before all have read them",
+                        "a parameter rollout completes before every instance has reloaded",
                         drawn("parameters-changed"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields("cluster.RolloutProgress#missing", "java.util.stream.Stream#findFirst", EMPTY)),

@@ -32,7 +32,7 @@ final class QuorumMutants {
         return List.of(
                 mutant(
                         "pledge-told-before-it-is-kept",
-                        "a standby says that it has pledged before the pledge is on disk",
+                        "a standby reports that it has detached before persisting the epoch",
                         strike(1, 3, 30, new Fault.FsyncStalled(Target.STANDBY))
                                 .and(4, 8, 30, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.PLEDGE_BEFORE_ANSWER,
@@ -41,89 +41,89 @@ final class QuorumMutants {
                                 "agent.Reporting#build", "protocol.agent.AgentReport#<init>", 9, HOOKS + "theNewest")),
                 mutant(
                         "pledged-and-still-receiving",
-                        "a standby says that it has pledged while it still receives from the old leader",
+                        "a standby reports that it has detached while it still receives WAL from the old primary",
                         drawn("machine-stalled"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         callYields("agent.Reporting#hasKeptPledge", "agent.ServerView#detached", TRUE),
                         callYields("agent.Reporting#hasKeptPledge", "agent.AgentState$Duty#isIdle", TRUE)),
                 mutant(
                         "position-from-before-the-pledge",
-                        "a pledge goes with what the standby had before it",
+                        "a detached standby reports the WAL position that it had before detaching",
                         // Its leader lives and is written to.
                         strike(2, 40, 0, new Fault.ForcedFailover()),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         skipCall("agent.ServerNews#done", "protocol.agent.PostgresReport#withoutPosition")),
                 mutant(
                         "told-before-it-is-recorded",
-                        "PostgreSQL waits for other standbys before etcd has them on record",
+                        "synchronous_standby_names changes before etcd records the new set",
                         aStandbyComesAndGoes(),
                         Invariant.LOSS_WITHIN_RPO,
                         replaceCall("agent.Acknowledgements#pursue", "agent.LeaseKeeping#record", HOOKS + "tellFirst")),
                 mutant(
                         "former-sets-struck-at-once",
-                        "as soon as other standbys are on record the former ones are forgotten",
+                        "former synchronous standby sets are dropped as soon as a new set is recorded",
                         aStandbyComesAndGoes(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapResult(RECORD + "towards", HOOKS + "withoutFormer")),
                 mutant(
                         "former-sets-never-struck",
-                        "standbys that are gone have to be asked before every failover",
+                        "former synchronous standby sets are never dropped, so every failover depends on them",
                         strike(1, 5, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn("agent.Acknowledgements#isHeld", FALSE)),
                 mutant(
                         "nothing-inherited",
-                        "a new leader does not have on record whom its predecessor waited for",
+                        "a new primary does not inherit the synchronous standby sets of the old one",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapResult(RECORD + "succeeding", HOOKS + "withoutFormer")),
                 mutant(
                         "debts-forgotten",
-                        "a new leader takes for settled what its predecessor acknowledged, though nobody has said so",
+                        "a new primary drops the old primary's synchronous standby sets without confirmation",
                         kept("next-leader-lost-too"),
                         Invariant.LOSS_WITHIN_RPO,
                         callYields("lease.LeaseProtocol#record", "java.util.Optional#isPresent", TRUE),
                         callYields("lease.LeaseProtocol#record", "java.util.Optional#equals", TRUE)),
                 mutant(
                         "others-have-it-too",
-                        "whoever has pledged is taken to have all that the next leader has",
+                        "every detached standby is assumed to have all WAL of the new primary",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
                         callYields("failover.PledgedStandbys#asFar", "failover.PledgedStandbys$Position#equals", TRUE)),
                 mutant(
                         "no-barrier",
-                        "former standbys are struck from the record although the others have not caught up",
+                        "a former synchronous standby set is dropped before the new set has caught up",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.Acknowledgements#isHeld", TRUE)),
                 mutant(
                         "not-every-process-has-heard",
-                        "former standbys are struck from the record although a WAL sender still counts by them",
+                        "a former synchronous standby set is dropped while a WAL sender still uses it",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.Acknowledgements#haveAllHeard", TRUE)),
                 mutant(
                         "barrier-before-the-last-has-heard",
-                        "what was acknowledged while a WAL sender still counted by former standbys is not waited for",
+                        "commits that a WAL sender released under a former synchronous standby set are not waited for",
                         aStaleWalSenderReleasesACommitAndExits(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
                                 "agent.Acknowledgements#arrive", "agent.Acknowledging#heard", 0, HOOKS + "theBarrier")),
                 mutant(
                         "nobody-counts-by-both",
-                        "that a WAL sender may count by the number of one set whom another names is not thought of",
+                        "the record ignores that a WAL sender may combine the quorum size of one set with the members of another",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
                         replaceCall(RECORD + "towards", "protocol.cluster.StandbySet#leastOf", HOOKS + "theFirst")),
                 mutant(
                         "former-sets-not-counted",
-                        "only the last set of standbys on record has to be taken away",
+                        "a failover detaches only the current synchronous standby set",
                         theNextLeaderOwesALaggardSomething(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         replaceCall(RECORD + "isRevokedBy", RECORD + "inForce", HOOKS + "onlyCurrent")),
                 mutant(
                         "other-standbys-not-noticed",
-                        "the key is taken although the old leader has had other standbys since the pledges were counted",
+                        "the leader key is acquired although the synchronous standby set changed after the standbys were detached",
                         aStandbyIsCountedAgainWhileEtcdIsAway(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         replaceCall(
@@ -132,19 +132,19 @@ final class QuorumMutants {
                                 HOOKS + "asCounted")),
                 mutant(
                         "one-pledge-too-few",
-                        "of n standbys n-k pledges are enough",
+                        "detaching n-k of n synchronous standbys counts as enough",
                         drawn("host-crashed"),
                         Invariant.THE_BEST_IS_PROMOTED,
                         mapResult("protocol.cluster.StandbySet#pledgesNeeded", HOOKS + "oneLess")),
                 mutant(
                         "the-gone-are-counted",
-                        "a standby that is gone stays in the set, and a failover depends on it",
+                        "a failed standby stays in the synchronous standby set, and a failover depends on it",
                         drawn("host-crashed"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields("cluster.StandbyChoice#there", "cluster.StandbyChoice#isMissed", FALSE)),
                 mutant(
                         "stopped-leader-succeeded-by-less",
-                        "once a stopped leader has pledged itself, whoever has pledged, too, may lead, with less WAL than it had",
+                        "once a stopped primary has persisted the new epoch, a detached standby with less WAL is promoted",
                         // The one that has everything cannot pledge.
                         strike(1.5, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
                                 .and(2.1, 2.1, 40, new Fault.CutFromOrchestrators(Target.CANDIDATE))
@@ -153,13 +153,13 @@ final class QuorumMutants {
                         alwaysReturn("failover.PledgedStandbys#hasAll", TRUE)),
                 mutant(
                         "counted-without-a-pledge",
-                        "whoever is asked to pledge counts as if it had",
+                        "a standby counts as detached as soon as it is asked to detach",
                         drawn("host-crashed"),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn("failover.PledgedStandbys#hasPledged", TRUE)),
                 mutant(
                         "pledge-of-an-earlier-epoch",
-                        "who has pledged an epoch that is over counts as if it had pledged this one",
+                        "a standby that detached for an earlier epoch counts as detached for the current one",
                         // The leader has told that it ended, and hears nothing of a next epoch: it comes up in its own.
                         strike(1, 1.5, 20, new Fault.JournalSlow(0.3))
                                 .and(4, 4, 0, new Fault.PostmasterKilled(Target.LEADER))
@@ -168,7 +168,7 @@ final class QuorumMutants {
                         callYields("failover.PledgedStandbys#hasPledged", "protocol.id.Epoch#isBefore", FALSE)),
                 mutant(
                         "timeline-of-the-pledged-ignored",
-                        "of those that have pledged the one with the highest position leads, on whatever timeline",
+                        "the detached standby with the highest LSN is promoted, regardless of its timeline",
                         aStandbyStaysWithTheOldLeader(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         replaceCall(
@@ -177,7 +177,7 @@ final class QuorumMutants {
                                 HOOKS + "byPositionAlone")),
                 mutant(
                         "writes-before-anybody-counts",
-                        "a leader accepts writes before PostgreSQL has been told whose acknowledgements count",
+                        "a primary accepts writes before synchronous_standby_names is set",
                         // Who leads next is started for it.
                         strike(2, 6, 0, new Fault.PostmasterKilled(Target.ALL)),
                         Invariant.LOSS_WITHIN_RPO,
@@ -185,7 +185,7 @@ final class QuorumMutants {
                         callYields("agent.Turn#serve", "agent.Turn#countsAsRecorded", TRUE)),
                 mutant(
                         "least-advanced-of-the-pledged",
-                        "of those that have pledged the one with the least WAL leads",
+                        "the detached standby with the least WAL is promoted",
                         aLaggardRemains(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         replaceCall("failover.PledgedStandbys#bestOf", "java.util.stream.Stream#max", HOOKS + "least"),
@@ -195,20 +195,20 @@ final class QuorumMutants {
                                 HOOKS + "allThatPledged")),
                 mutant(
                         "name-without-epoch",
-                        "a standby streams under the same name in every epoch",
+                        "a standby uses the same application_name in every epoch",
                         drawn("node-cut-off"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         replaceCall("protocol.agent.StandbyName#of", "java.util.Optional#map", HOOKS + "withoutEpoch"),
                         callYields("agent.Acknowledgements#counted", "java.lang.String#endsWith", TRUE)),
                 mutant(
                         "vouched-for-while-it-may-count-nobody",
-                        "a leader goes on by what standbys acknowledge although it may still have to wait for none of them",
+                        "standby acknowledgements extend the write deadline while the empty synchronous standby set is still in force",
                         aLeaderThatHasOnlyBegunToCount(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         callYields("agent.Singing#count", "java.util.List#contains", FALSE)),
                 mutant(
                         "canary-counts-from-its-answer",
-                        "a leader goes on by what standbys have acknowledged from when that came, and not from when it was sent",
+                        "the write deadline is counted from the acknowledgement of a heartbeat write instead of its start",
                         inQuorumMode(drawn("calm")),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
@@ -218,32 +218,32 @@ final class QuorumMutants {
                                 "simulator.mutant.LeaseHooks#whenAnswered")),
                 mutant(
                         "waits-for-nobody",
-                        "when no standby streams any more commits wait for nobody",
+                        "synchronous replication is turned off when no standby is streaming",
                         strike(1, 2, 40, new Fault.HostCrashed(Target.STANDBY))
                                 .and(3, 4, 40, new Fault.HostCrashed(Target.CANDIDATE)),
                         Invariant.LOSS_WITHIN_RPO,
                         callYields("cluster.StandbyChoice#event", "protocol.cluster.StandbySet#isEmpty", FALSE)),
                 mutant(
                         "one-byte-may-be-lost",
-                        "pg_rpo 0 is taken for 1, so nobody is waited for",
+                        "pg_rpo 0 is treated as 1, so replication is asynchronous",
                         drawn("host-crashed"),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("protocol.spec.ClusterSettings#rpoBytes", new Constant.Whole(1))),
                 mutant(
                         "lease-of-another-rto",
-                        "everything takes the time that it may with a pg_rto of 60 s",
+                        "all timeouts are derived from a pg_rto of 60 s",
                         drawn("host-crashed"),
                         Invariant.OUTAGE_WITHIN_RTO,
                         callYields("failover.Timings#reckon", "java.time.Duration#toSeconds", new Constant.Whole(60))),
                 mutant(
                         "nosync-acknowledges",
-                        "writes wait for a standby that is tagged nosync",
+                        "commits wait for a standby that is tagged nosync",
                         new Exposure.WithOneOffline(drawn("host-crashed")),
                         Invariant.OUTAGE_WITHIN_RTO,
                         alwaysReturn("protocol.spec.InstanceSpec#mayAcknowledge", TRUE)),
                 mutant(
                         "offline-alone-acknowledges",
-                        "a write may be with nobody but a standby that never leads",
+                        "a commit can be acknowledged by an offline standby alone",
                         new Exposure.OfSize(3, new Exposure.WithOneOffline(drawn("host-crashed"))),
                         Invariant.CONVERGES_AFTER_HEALING,
                         callYields(
@@ -252,7 +252,7 @@ final class QuorumMutants {
                                 TRUE)),
                 mutant(
                         "no-witness-asked",
-                        "a leader that the orchestrator does not hear is replaced although standbys hear it",
+                        "a primary that the orchestrator cannot reach is replaced although standbys receive its WAL",
                         strike(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("failover.SynchronousStandbys#witnesses", NO_ONE),

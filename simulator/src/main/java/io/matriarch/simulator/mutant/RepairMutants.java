@@ -30,37 +30,37 @@ final class RepairMutants {
         return List.of(
                 repair(
                         "rewind-skipped",
-                        "a server with WAL of its own is started as a standby as it is",
+                        "a server with diverged WAL is started as a standby without a rewind",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument("agent.Following#start", "agent.Turn#serve", 0, HOOKS + "asItIs")),
                 repair(
                         "copied-without-need",
-                        "a server with WAL of its own is copied whole where a rewind would do",
+                        "a server with diverged WAL is cloned although a rewind would suffice",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.NO_FLAPPING,
                         mapArgument("agent.Following#start", "agent.Turn#serve", 0, HOOKS + "aCopy")),
                 repair(
                         "timeline-number-shared",
-                        "a candidate takes the next timeline number that its own server knows to be free",
+                        "a candidate takes the next timeline number that is unused on its own server",
                         kept("ahead-on-another-fork"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         alwaysReturn("cluster.Assignments#leastTimeline", EMPTY)),
                 repair(
                         "empty-database-for-lost-data",
-                        "a leader that finds no data makes an empty database",
+                        "a primary whose data directory is missing runs initdb",
                         kept("leader-comes-back-without-its-data"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields("agent.Leading#initialize", "protocol.agent.Assignment$Lead#mayInitialize", TRUE)),
                 repair(
                         "data-of-another-cluster",
-                        "a leader that finds the data of another cluster takes them",
+                        "a primary starts on the data directory of another cluster",
                         kept("volume-of-another-cluster-leader"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         alwaysReturn("agent.ServerView#isForeignTo", FALSE)),
                 repair(
                         "failures-never-forgotten",
-                        "what failed before a standby streamed again counts ever after",
+                        "a standby's failure count is not reset when it streams again",
                         strike(1, 2, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(8, 9, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(15, 16, 0, new Fault.PostmasterKilled(Target.STANDBY))
@@ -72,7 +72,7 @@ final class RepairMutants {
                         callYields("agent.RepairProgress#streams", "agent.Repair#failures", NONE)),
                 repair(
                         "fit-not-checked",
-                        "a data directory of an old timeline counts as one that can stream",
+                        "a data directory on an old timeline is assumed to be able to stream",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
@@ -82,7 +82,7 @@ final class RepairMutants {
                                 HOOKS + "anythingFits")),
                 repair(
                         "slots-not-made",
-                        "nobody but the first primary gets the slots that standbys need",
+                        "only the first primary creates replication slots for its standbys",
                         drawn("host-crashed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
@@ -90,19 +90,19 @@ final class RepairMutants {
                         callYields("agent.Following#stream", "agent.ServerView#converged", TRUE)),
                 repair(
                         "wal-kept-for-who-streams-from-another",
-                        "a leader keeps WAL for ever for a standby that has turned to another",
+                        "a primary retains WAL indefinitely for a cascading standby",
                         kept("streams-by-way-of-another"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         alwaysReturn("agent.postgres.WalKeeping#isDivided", FALSE)),
                 repair(
                         "streams-by-way-of-one-that-does-not-follow",
-                        "a standby goes on streaming from another that has yet to be replaced by a copy of the new leader",
+                        "a cascading standby keeps streaming from a standby that has yet to be cloned from the new primary",
                         kept("relay-replaced-after-a-promotion-by-hand"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields("cluster.Relays#asSoonAsTheyFollow", "failover.NodeView#hasStreamedFrom", TRUE)),
                 repair(
                         "wal-not-kept-for-the-absent",
-                        "whoever was promoted keeps WAL only for those that stream from it",
+                        "a new primary retains WAL only for standbys that are streaming",
                         drawn("host-crashed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
@@ -111,26 +111,26 @@ final class RepairMutants {
                                 HOOKS + "alwaysAfterTheFirst")),
                 repair(
                         "standby-without-slots",
-                        "a standby has no slots by which others could stream as soon as it leads",
+                        "a standby has no replication slots for the others to use after its promotion",
                         drawn("calm"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         callYields("agent.Following#stream", "agent.ServerView#converged", TRUE)),
                 repair(
                         "replaced-data-deleted-at-once",
-                        "what a copy has replaced is deleted before the copy streams",
+                        "the old data directory is deleted before its replacement streams",
                         drawn("reinit"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields("agent.Following#stream", "agent.Following#isStreamingFrom", TRUE)),
                 repair(
                         "never-copied",
-                        "after a rewind has failed nothing else is tried: no copy replaces what is left",
+                        "a failed rewind is never followed by a clone",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER))
                                 .and(1, 1, 60, new Fault.RewindFails(Target.ALL)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall("agent.Following#fromDown", "agent.Following#copy", HOOKS + "copyAtFirstOnly")),
                 repair(
                         "removed-wal-awaited",
-                        "a standby whose leader has removed the WAL that it needs goes on asking for it",
+                        "a standby keeps requesting WAL that the primary has removed",
                         drawn("wal-removed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
@@ -140,25 +140,25 @@ final class RepairMutants {
                                 HOOKS + "walIsNeverRemoved")),
                 stability(
                         "handed-over-again-at-once",
-                        "a leader that has only just come to lead hands over again because its disk runs full, too",
+                        "a new primary is switched over again immediately because its disk is also filling up",
                         kept("disks-run-full-one-after-the-other"),
                         Invariant.NO_FLAPPING,
                         callYields("cluster.Relief#events", "java.time.Instant#isBefore", FALSE)),
                 stability(
                         "handed-over-to-nobody-better",
-                        "a leader whose disk runs full hands over to one whose disk has no more room",
+                        "a primary that is low on disk space is switched over to a standby with no more free space",
                         kept("no-room-anywhere"),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn("cluster.Relief#hasRoom", TRUE)),
                 stability(
                         "no-back-off",
-                        "what has failed is tried again at once, without end",
+                        "failed operations are retried immediately and indefinitely",
                         drawn("disk-full"),
                         Invariant.NO_FLAPPING,
                         alwaysReturn("agent.Turn#mayTry", TRUE)),
                 stability(
                         "one-missed-heartbeat",
-                        "a report that is late by a moment makes an agent unreachable",
+                        "a slightly late report marks an agent as unreachable",
                         drawn("calm"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(
@@ -168,13 +168,13 @@ final class RepairMutants {
                         callYields("failover.LeaderCondition#whenDetached", "failover.Timings#silence", ZERO)),
                 stability(
                         "lost-at-once",
-                        "a standby that does not stream for a moment is called lost",
+                        "a brief interruption of streaming marks a standby as unavailable",
                         drawn("replication-broken"),
                         Invariant.NO_FLAPPING,
                         alwaysReturn("cluster.MembershipProgress#isOutOfTouch", TRUE)),
                 stability(
                         "restarted-for-ever",
-                        "a leader that does not come up is restarted without end, and never replaced",
+                        "a primary that fails to start is restarted indefinitely and never replaced",
                         strike(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
                                 .and(4, 4, 34, new Fault.DiskFull(Target.LEADER))
                                 .and(4.2, 5, 0, new Fault.PostmasterKilled(Target.LEADER)),
@@ -188,25 +188,25 @@ final class RepairMutants {
                         alwaysReturn("cluster.TaskProgress#isLetGo", TRUE)),
                 stability(
                         "last-standby-taken",
-                        "a standby is restarted for other parameters while no other streams",
+                        "a standby is restarted for a parameter change while no other standby is streaming",
                         kept("parameters-leave-a-standby"),
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn("cluster.RolloutProgress#isEnoughWithout", TRUE)),
                 stability(
                         "absence-untold",
-                        "a standby whose host is gone is never called lost",
+                        "a standby whose host is down is never recorded as unavailable",
                         strike(1, 2, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         alwaysReturn("cluster.MembershipProgress#isOutOfTouch", FALSE)),
                 stability(
                         "gives-way-to-the-absent",
-                        "a leader stops for a successor that was lost meanwhile",
+                        "a primary is demoted for a switchover whose candidate has become unavailable",
                         kept("successor-gone-before-the-leader-stops"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields("cluster.ChangeProgress#onPreparation", "cluster.Streaming#isConfirmed", TRUE)),
                 stability(
                         "refusal-repeated",
-                        "the same refusal is written into the journal again and again",
+                        "the same refusal is journaled repeatedly",
                         strike(1, 10, 32, new Fault.HostCrashed(Target.ALL)),
                         Invariant.NO_FLAPPING,
                         alwaysReturn("cluster.ClusterReactions#isNews", TRUE)));

@@ -20,22 +20,22 @@ final class TellingMutants {
         return List.of(
                 mutant(
                         "suspected-for-nothing",
-                        "a suspicion does not say what speaks against the leader",
+                        "a suspicion is journaled without evidence",
                         drawn("postmaster-killed"),
                         callYields("cluster.ClusterReactions#suspect", "failover.FailoverPolicy#evidenceOf", NO_ONE)),
                 mutant(
                         "silence-untold",
-                        "an agent that has been silent for seconds is said to have been for none",
+                        "the evidence states 0 ms for an agent that has not reported for seconds",
                         drawn("host-crashed"),
                         callYields("failover.LeaderEvidence#of", "failover.LeaderCondition$Unreachable#silence", ZERO)),
                 mutant(
                         "end-of-wal-untold",
-                        "where the WAL of a stopped leader ends is not said, though it is known",
+                        "the evidence omits the known end of a stopped primary's WAL",
                         drawn("postmaster-killed"),
                         callYields("failover.LeaderEvidence#of", "failover.LeaderCondition$Stopped#endOfWal", EMPTY)),
                 mutant(
                         "refused-without-reasons",
-                        "that nobody may lead is said, and not of each why",
+                        "a refused failover omits why each standby was rejected",
                         kept("leader-lost-before-anybody-joined"),
                         callYields(
                                 "cluster.ClusterReactions#onAssessment",
