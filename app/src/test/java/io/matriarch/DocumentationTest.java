@@ -8,13 +8,16 @@ import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** What the documents say of the code is held to the code. */
+/** Checks the links of the manual, and the paths and diagrams that describe the code. */
 final class DocumentationTest {
 
     private static final Path ROOT = Path.of("..");
@@ -23,17 +26,39 @@ final class DocumentationTest {
     private static final Pattern DIAGRAM = Pattern.compile("```mermaid\nstateDiagram-v2\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TRANSITION = Pattern.compile("(\\S+) --> (\\w+): (.*)");
     private static final Pattern EVENT = Pattern.compile("\\b[A-Z][a-z]+(?:[A-Z][a-z]+)+\\b");
+    private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
+    private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)(?:#([^)\\s]*))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
 
     @Test
     void namesFilesThatExist() throws IOException {
-        try (var documents = Files.list(ROOT.resolve("docs"))) {
-            for (var document :
-                    documents.filter(file -> file.toString().endsWith(".md")).toList()) {
-                assertThat(found(FILE, document).map(match -> match.group(1)))
-                        .as(document.toString())
-                        .allSatisfy(file -> assertThat(ROOT.resolve(file)).exists());
-            }
+        for (var page : pages()) {
+            assertThat(found(FILE, page).map(match -> match.group(1)))
+                    .as(page.toString())
+                    .allSatisfy(file -> assertThat(ROOT.resolve(file)).exists());
         }
+    }
+
+    @Test
+    void relativeLinksAndTheirAnchorsResolve() throws IOException {
+        var broken = new ArrayList<String>();
+        for (var page : pages()) {
+            brokenLinks(page).forEach(link -> broken.add(ROOT.relativize(page) + ": " + link));
+        }
+
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void findsAMissingPageAndAMissingAnchor(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("other.md"), "## Quorum mode: `pg_rpo` is 0\n```\n# comment\n```\n");
+        var page = Files.writeString(directory.resolve("page.md"), """
+                # Title
+                [a](other.md#quorum-mode-pg_rpo-is-0) [b](#title) [c](https://www.postgresql.org/docs/)
+                [d](gone.md) [e](other.md#comment) [f](#gone)
+                """);
+
+        assertThat(brokenLinks(page)).containsExactly("gone.md", "other.md#comment", "#gone");
     }
 
     @Test
@@ -61,6 +86,41 @@ final class DocumentationTest {
                         .map(MatchResult::group))
                 .isNotEmpty()
                 .allSatisfy(event -> assertThat(events).contains(event));
+    }
+
+    private static List<Path> pages() throws IOException {
+        try (var docs = Files.walk(ROOT.resolve("docs"))) {
+            return Stream.concat(
+                            Stream.of("README.md", "CHANGELOG.md", "lab/README.md")
+                                    .map(ROOT::resolve),
+                            docs.filter(file -> file.toString().endsWith(".md")))
+                    .toList();
+        }
+    }
+
+    private static List<String> brokenLinks(Path page) throws IOException {
+        var broken = new ArrayList<String>();
+        for (var link : RELATIVE_LINK.matcher(prose(page)).results().toList()) {
+            var target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+            var anchor = link.group(2);
+            if (!Files.exists(target) || (anchor != null && !anchors(target).contains(anchor))) {
+                broken.add(link.group(1) + (anchor == null ? "" : "#" + anchor));
+            }
+        }
+        return broken;
+    }
+
+    /** The anchors that GitHub derives from the headings of a page. */
+    private static List<String> anchors(Path page) throws IOException {
+        return HEADING.matcher(prose(page))
+                .results()
+                .map(heading -> heading.group(1).strip().toLowerCase(Locale.ROOT))
+                .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'))
+                .toList();
+    }
+
+    private static String prose(Path page) throws IOException {
+        return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
     }
 
     /** The states of a diagram, in the order of their first arrow. */
