@@ -78,7 +78,7 @@ final class Laboratories {
         try {
             return Calibration.read(file);
         } catch (IOException unreadable) {
-            throw new IllegalArgumentException("%s: cannot be read: %s".formatted(file, unreadable), unreadable);
+            throw new IllegalArgumentException("cannot read %s: %s".formatted(file, unreadable), unreadable);
         }
     }
 }

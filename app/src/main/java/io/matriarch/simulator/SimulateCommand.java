@@ -54,9 +54,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "simulate",
         description = {
-            "Run the production actors and agents against a virtual world that fails, on virtual time, and check every"
-                    + " invariant and the promised RTO and RPO.",
-            "Without another mode it runs --seeds; the same seed on the same commit is the same trial everywhere."
+            "Test failover in a deterministic simulation with injected faults.",
+            "Runs the production orchestrator and agents on virtual time and checks every invariant, pg_rto and"
+                    + " pg_rpo. The default mode is --seeds. A seed gives the same trial on any machine, for the same commit."
         },
         exitCodeOnInvalidInput = Outcome.USAGE,
         exitCodeOnExecutionException = Outcome.INTERNAL,
@@ -64,21 +64,21 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  matriarch simulate --seeds 1..20000 --profile swarm --out report",
-            "  matriarch simulate --profile quorum      one fault each, and nothing may be lost",
-            "  matriarch simulate --config mine.conf    is the SLA kept with these settings?",
-            "  matriarch simulate --replay 17           the whole story of one trial",
-            "  matriarch simulate --shrink 17           the smallest plan that fails alike",
+            "  matriarch simulate --profile quorum      one fault per trial, no data loss",
+            "  matriarch simulate --config mine.conf    check the SLA with your own settings",
+            "  matriarch simulate --replay 17           print the trace of one trial",
+            "  matriarch simulate --shrink 17           minimize the plan of a failing seed",
             "  matriarch simulate --check-determinism --seeds 1..1000",
-            "  matriarch simulate --plan agent-frozen   a regression, told as a story",
-            "  matriarch simulate --mutants             known bugs, planted, must be noticed",
+            "  matriarch simulate --plan agent-frozen   print the trace of a regression plan",
+            "  matriarch simulate --mutants             check that injected bugs are caught",
             "  sudo matriarch simulate --live --seeds 1..50 --out report",
-            "                                           the same faults done to real servers",
+            "                                           inject the faults on real servers",
             "  sudo matriarch simulate --live --profile host-crashed --seeds 1..5 --runs 3",
             "  sudo matriarch simulate --live --plan mine.json --runs 5",
             "",
-            "Exit codes: 0 everything held, 1 safety violated, 2 SLA missed, 3 liveness",
-            "violated, 4 not deterministic, 5 a mutant survived, 64 usage, 70 internal error;",
-            "of several: 1, 4, 5, 2, 3, in this order."
+            "Exit codes: 0 passed, 1 safety violated, 2 SLA missed, 3 liveness violated,",
+            "4 not deterministic, 5 a mutant survived, 64 usage error, 70 internal error.",
+            "If several apply, the order of precedence is 1, 4, 5, 2, 3."
         })
 public final class SimulateCommand implements Subcommand, Callable<Integer> {
 
@@ -96,86 +96,92 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // picocli looks at it
     private boolean help;
 
-    @Option(names = "--seeds", paramLabel = "A..B", description = "The trials to run; default: 1..1000.")
+    @Option(
+            names = "--seeds",
+            paramLabel = "A..B",
+            description = "Range of seeds to run, one trial each (default: 1..1000).")
     private @Nullable String seeds;
 
     @Option(
             names = "--profile",
             paramLabel = "NAME",
             description =
-                    "Which faults, and how many: single-fault (default), pair, cascade, moments, swarm, gray, calm,"
-                            + " bootstrap; quorum, quorum-cascade, quorum-moments and quorum-swarm, which are single-fault,"
-                            + " cascade, moments and swarm with pg_rpo 0; unusual and quorum-unusual, faults that no other"
-                            + " profile draws; busy and quorum-busy, a high write rate with stalls of up to 5 s, in which no failover may happen; a part of the world such as network, or a fault such as host-crashed.")
+                    "Fault profile: single-fault (default), pair, cascade, moments, swarm, gray, calm or bootstrap;"
+                            + " quorum, quorum-cascade, quorum-moments or quorum-swarm (single-fault, cascade, moments and swarm"
+                            + " with pg_rpo 0); unusual or quorum-unusual (rare faults that no other profile uses); busy or"
+                            + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen); a fault"
+                            + " area such as network; or a single fault such as host-crashed.")
     private @Nullable String profile;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "Settings of your own: pg_rto, pg_rpo, nodes, network, write_rate, local_client, heavy_tails, calibration, profile (HOCON).")
+                    "Settings file (HOCON): pg_rto, pg_rpo, nodes, network, write_rate, local_client, heavy_tails, calibration, profile.")
     private @Nullable Path config;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "Trials at a time; default: the number of processors.")
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            description = "Number of trials to run in parallel (default: the number of processors).")
     private @Nullable String jobs;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Where report.json and report.html go; default: nowhere.")
+            description = "Directory for report.json and report.html (default: no report files).")
     private @Nullable Path out;
 
-    @Option(names = "--replay", paramLabel = "SEED", description = "Tell one trial from beginning to end.")
+    @Option(names = "--replay", paramLabel = "SEED", description = "Print the full trace of one trial.")
     private @Nullable String replay;
 
     @Option(
             names = "--until",
             paramLabel = "T",
-            description = "With --replay or --plan: up to this second of the trial.")
+            description = "With --replay or --plan: stop at this second of the trial.")
     private @Nullable String until;
 
     @Option(
             names = "--shrink",
             paramLabel = "SEED",
-            description = "Find the smallest plan that fails as this seed does.")
+            description = "Find the smallest plan that violates the same invariant as this seed.")
     private @Nullable String shrink;
 
     @Option(
             names = "--plan",
             paramLabel = "FILE|NAME",
-            description = "Run and tell the trial of a plan of your own (JSON), or of a regression by its name.")
+            description = "Run a plan file (JSON) or a named regression plan, and print its trace.")
     private @Nullable Path plan;
 
     @Option(
             names = "--live",
-            description = "Carry out --seeds, or --plan, on a real cluster: PostgreSQL, etcd and sshd on hosts that are"
-                    + " network namespaces of this machine. Needs root.")
+            description =
+                    "Run --seeds or --plan on a real cluster: PostgreSQL, etcd and sshd in network namespaces on this machine. Requires root.")
     private boolean live;
 
-    @Option(
-            names = "--runs",
-            paramLabel = "N",
-            description = "With --live: how often each plan is carried out; default: once.")
+    @Option(names = "--runs", paramLabel = "N", description = "With --live: number of runs of each plan (default: 1).")
     private @Nullable String runs;
 
     @Option(
             names = "--network",
             paramLabel = "PREFIX:RANGE",
-            description = "With --live: names and addresses of its hosts; default: mx:10.99.0.")
+            description = "With --live: name prefix and address range of the hosts (default: mx:10.99.0).")
     private @Nullable String network;
 
-    @Option(names = "--mutants", description = "Plant each known bug and look whether it is noticed.")
+    @Option(names = "--mutants", description = "Inject each known bug and check that an invariant catches it.")
     private boolean mutants;
 
-    @Option(names = "--check-determinism", description = "Run --seeds twice, the second time in another JVM.")
+    @Option(
+            names = "--check-determinism",
+            description = "Run --seeds twice, the second time in another JVM, and compare the traces.")
     private boolean checkDeterminism;
 
-    @Option(
-            names = "--corpus",
-            description = "Run the regressions, plans that once showed a bug, and what else known bugs would show in.")
+    @Option(names = "--corpus", description = "Run all regression plans.")
     private boolean corpus;
 
-    @Option(names = "--gate", description = "What has to hold before a change lands: 5,000 seeds and the regressions.")
+    @Option(
+            names = "--gate",
+            description = "Run the checks required before merging a change: 5,000 seeds and the regression plans.")
     private boolean gate;
 
     @Option(names = "--dictate", hidden = true)
@@ -262,7 +268,11 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     private int live(Setup setup, Console console) throws IOException {
         var where = network == null ? Net.USUAL : parsed("--network", network, Net::parse);
         var run = new LiveRun(
-                laboratory.get(), setup, where, runs == null ? 1 : count("--runs", "how often", runs), console);
+                laboratory.get(),
+                setup,
+                where,
+                runs == null ? 1 : count("--runs", "the number of runs", runs),
+                console);
         if (plan != null) {
             return run.run(stored(plan), plan.toString());
         }
@@ -284,22 +294,22 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                 .filter(mode -> !mode.isEmpty())
                 .toList();
         if (modes.size() > 1) {
-            throw usage("%s: one at a time".formatted(String.join(" and ", modes)));
+            throw usage("%s cannot be used together".formatted(String.join(" and ", modes)));
         }
         if (seeds != null && !modes.isEmpty() && !checkDeterminism) {
-            throw usage("--seeds %s: %s says itself what is run".formatted(seeds, modes.getFirst()));
+            throw usage("--seeds %s cannot be used with %s".formatted(seeds, modes.getFirst()));
         }
         if (until != null && replay == null && plan == null) {
-            throw usage("--until %s: goes with --replay or --plan, which tell a trial".formatted(until));
+            throw usage("--until %s requires --replay or --plan".formatted(until));
         }
         if (live && modes.stream().anyMatch(mode -> !mode.equals("--plan"))) {
-            throw usage("--live goes with --seeds or --plan, not with " + String.join(", ", modes));
+            throw usage("--live can be used with --seeds or --plan, but not with " + String.join(", ", modes));
         }
         if (!live && (runs != null || network != null)) {
-            throw usage("%s: goes with --live".formatted(runs == null ? "--network" : "--runs"));
+            throw usage("%s requires --live".formatted(runs == null ? "--network" : "--runs"));
         }
         if (profile != null && (gate || corpus || mutants || plan != null)) {
-            throw usage("--profile %s: %s says itself which faults there are".formatted(profile, modes.getFirst()));
+            throw usage("--profile %s cannot be used with %s".formatted(profile, modes.getFirst()));
         }
     }
 
@@ -312,7 +322,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
             try {
                 ReportFiles.prepare(out);
             } catch (IOException no) {
-                throw usage("--out '%s': no directory that reports can be written to: %s".formatted(out, no));
+                throw usage("--out '%s': cannot write reports to this directory: %s".formatted(out, no));
             }
         }
         return new Setup(
@@ -344,19 +354,21 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     }
 
     private int jobs() {
-        return jobs == null ? Runtime.getRuntime().availableProcessors() : count("--jobs", "trials at a time", jobs);
+        return jobs == null
+                ? Runtime.getRuntime().availableProcessors()
+                : count("--jobs", "the number of parallel trials", jobs);
     }
 
     private int count(String option, String what, String text) {
         if (!text.matches("[1-9][0-9]{0,2}")) {
-            throw usage("%s '%s': %s, a number from 1 to 999".formatted(option, text, what));
+            throw usage("%s '%s': %s must be from 1 to 999".formatted(option, text, what));
         }
         return Integer.parseInt(text);
     }
 
     private long seed(String option, String text) {
         if (!text.matches("[0-9]{1,18}")) {
-            throw usage("%s '%s': one seed, such as 17".formatted(option, text));
+            throw usage("%s '%s': expected one seed, such as 17".formatted(option, text));
         }
         return Long.parseLong(text);
     }
@@ -366,7 +378,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
             return Story.TO_THE_END;
         }
         if (!SECONDS.matcher(until).matches()) {
-            throw usage("--until '%s': seconds of virtual time, such as 42 or 42.5s".formatted(until));
+            throw usage("--until '%s': expected seconds of virtual time, such as 42 or 42.5s".formatted(until));
         }
         return Duration.ofMillis(Math.round(Double.parseDouble(until.replace("s", "")) * 1_000));
     }

@@ -34,7 +34,7 @@ final class LiveIT {
         var said = new String(live.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(live.waitFor()).as(said).isZero();
-        assertThat(said).contains("2/2  postmaster-killed", "Everything held in 2 trials");
+        assertThat(said).contains("2/2  postmaster-killed", "No invariant was violated in 2 trials of");
         assertThat(directory.resolve("report.html")).exists();
         assertThat(leftBy(live)).isEmpty();
     }

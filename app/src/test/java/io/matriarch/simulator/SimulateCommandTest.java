@@ -52,7 +52,7 @@ class SimulateCommandTest {
         assertThat(simulate("--seeds", "1..50")).isZero();
         assertThat(out)
                 .contains("50 trials of profile single-fault, seeds 1..50")
-                .contains("PASS Everything held");
+                .contains("PASS No invariant was violated in 50 trials of profile single-fault.");
     }
 
     @Test
@@ -60,7 +60,7 @@ class SimulateCommandTest {
         broken.put(17L, Invariant.KEY_BEFORE_PROMOTION);
         assertThat(simulate("--seeds", "1..50", "--profile", "swarm")).isEqualTo(1);
         assertThat(out)
-                .contains("FAIL SAFETY VIOLATED: in 1 of 50 trials")
+                .contains("FAIL SAFETY VIOLATED: an invariant was violated in 1 of 50 trials")
                 .contains("matriarch simulate --replay 17 --profile swarm");
     }
 
@@ -113,7 +113,7 @@ class SimulateCommandTest {
         assertThat(simulate("--plan", directory.resolve("seed-17.json").toString()))
                 .isEqualTo(1);
         assertThat(simulate("--shrink", "18")).isZero();
-        assertThat(out).contains("seed 18 breaks no invariant");
+        assertThat(out).contains("seed 18 violates no invariant");
     }
 
     @Test
@@ -182,14 +182,14 @@ class SimulateCommandTest {
         assertThat(simulate("--mutants")).isZero();
         mutants.add(new Report.MutantRow("no-epoch", "lease", "no epoch", false, true, 500, "nobody"));
         assertThat(simulate("--mutants")).isEqualTo(5);
-        assertThat(out).contains("A MUTANT SURVIVED: 1 of 2 planted bugs were not caught: no-epoch.");
+        assertThat(out).contains("A MUTANT SURVIVED: 1 of 2 injected bugs were not caught: no-epoch.");
     }
 
     @Test
     void comparesTwoJvms() {
         assertThat(simulate("--check-determinism", "--seeds", "1..30", "--jobs", "3"))
                 .isZero();
-        assertThat(out).contains("30 seeds gave the same histories in two JVMs.");
+        assertThat(out).contains("30 seeds gave identical traces in two JVMs.");
         assertThat(dictated).containsExactly("--seeds 1..30 --profile single-fault --jobs 3");
         mismatches = 2;
         assertThat(simulate("--check-determinism", "--seeds", "1..30", "--jobs", "3"))
@@ -202,33 +202,33 @@ class SimulateCommandTest {
     void saysThatItFailedItself() {
         assertThat(simulate("--seeds", "1000000")).isEqualTo(70);
         assertThat(err).contains("internal error: the trial of seed 1000000 could not be run");
-        assertThat(out).contains("STOPPED Nothing was run.").doesNotContain("PASS");
+        assertThat(out).contains("STOPPED No trials were run.").doesNotContain("PASS");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "--seeds 9..1                 | --seeds '9..1': seeds are a range such as 1..1000",
-                "--seeds ten                  | --seeds 'ten': seeds are a range such as 1..1000",
-                "--profile swam               | --profile 'swam': there is no such profile",
-                "--jobs 0                     | --jobs '0': trials at a time, a number from 1 to 999",
-                "--replay x                   | --replay 'x': one seed, such as 17",
-                "--shrink 1..2                | --shrink '1..2': one seed, such as 17",
-                "--replay 1 --until x         | --until 'x': seconds of virtual time",
-                "--replay 1 --shrink 1        | --replay and --shrink: one at a time",
-                "--replay 1 --seeds 1..2      | --seeds 1..2: --replay says itself what is run",
-                "--until 5                    | --until 5: goes with --replay or --plan",
-                "--gate --profile swarm       | --profile swarm: --gate says itself which faults there are",
-                "--live --gate                | --live goes with --seeds or --plan, not with --gate",
-                "--runs 3                     | --runs: goes with --live",
-                "--live --runs x              | --runs 'x': how often, a number from 1 to 999",
-                "--live --network mx          | --network 'mx': it is not PREFIX:RANGE",
-                "--live --profile power-lost  | power-lost cannot be done to real processes",
+                "--seeds 9..1                 | --seeds '9..1': expected a range such as 1..1000",
+                "--seeds ten                  | --seeds 'ten': expected a range such as 1..1000",
+                "--profile swam               | --profile 'swam': unknown profile",
+                "--jobs 0                     | --jobs '0': the number of parallel trials must be from 1 to 999",
+                "--replay x                   | --replay 'x': expected one seed, such as 17",
+                "--shrink 1..2                | --shrink '1..2': expected one seed, such as 17",
+                "--replay 1 --until x         | --until 'x': expected seconds of virtual time",
+                "--replay 1 --shrink 1        | --replay and --shrink cannot be used together",
+                "--replay 1 --seeds 1..2      | --seeds 1..2 cannot be used with --replay",
+                "--until 5                    | --until 5 requires --replay or --plan",
+                "--gate --profile swarm       | --profile swarm cannot be used with --gate",
+                "--live --gate                | --live can be used with --seeds or --plan, but not with --gate",
+                "--runs 3                     | --runs requires --live",
+                "--live --runs x              | --runs 'x': the number of runs must be from 1 to 999",
+                "--live --network mx          | --network 'mx': expected PREFIX:RANGE",
+                "--live --profile power-lost  | power-lost is not supported with --live",
                 "--live --profile quorum-busy | --live supports neither write_rate nor heavy_tails",
-                "--config none.conf           | none.conf: there is no such file",
-                "--plan none.json             | none.json: there is no such file",
-                "--out /proc/none             | --out '/proc/none': no directory that reports can be written to",
+                "--config none.conf           | none.conf: file not found",
+                "--plan none.json             | none.json: file not found",
+                "--out /proc/none             | --out '/proc/none': cannot write reports to this directory",
                 "--no-such-option             | Unknown option: '--no-such-option'",
             })
     void refusesWhatMakesNoSense(String arguments, String message) {

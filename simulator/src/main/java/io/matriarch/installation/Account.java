@@ -70,7 +70,7 @@ public record Account(String name, String group, boolean isAnother) {
         try {
             return Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
         } catch (IOException noProc) {
-            throw new InstallationFailure("it takes Linux with /proc", noProc);
+            throw new InstallationFailure("Linux with /proc is required", noProc);
         }
     }
 }

@@ -136,7 +136,7 @@ public final class Api implements AutoCloseable {
         try {
             return http.send(request, BodyHandlers.ofByteArray());
         } catch (IOException broken) {
-            throw new InstallationFailure("the orchestrator does not answer: " + broken, broken);
+            throw new InstallationFailure("the orchestrator is unreachable: " + broken, broken);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InstallationFailure("interrupted", interrupted);
@@ -146,12 +146,12 @@ public final class Api implements AutoCloseable {
     private static <T> T read(HttpResponse<byte[]> response, Class<T> type) {
         try {
             if (response.statusCode() >= 300) {
-                throw new InstallationFailure("the orchestrator refuses: " + reason(response));
+                throw new InstallationFailure("the orchestrator refused the request: " + reason(response));
             }
             return JSON.readValue(response.body(), type);
         } catch (IOException unreadable) {
             throw new InstallationFailure(
-                    "the orchestrator's answer cannot be read: " + unreadable.getMessage(), unreadable);
+                    "cannot parse the orchestrator's response: " + unreadable.getMessage(), unreadable);
         }
     }
 

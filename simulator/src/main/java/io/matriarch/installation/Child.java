@@ -45,7 +45,7 @@ public final class Child {
 
     /** A failure that says how it ended, with the end of its log. */
     public InstallationFailure hasEnded() {
-        return new InstallationFailure("%s has ended; the end of %s:\n%s".formatted(name, log, tail()));
+        return new InstallationFailure("%s exited; last lines of %s:\n%s".formatted(name, log, tail()));
     }
 
     private String tail() {

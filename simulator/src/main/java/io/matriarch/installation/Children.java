@@ -23,7 +23,7 @@ public final class Children {
      */
     public synchronized Child start(String name, Path directory, List<String> command) {
         if (closed) {
-            throw new InstallationFailure("all is being torn down");
+            throw new InstallationFailure("cleanup is in progress");
         }
         var log = workplace.log(name);
         var inOwnSession = new ArrayList<>(List.of("setsid"));
@@ -39,7 +39,7 @@ public final class Children {
             all.add(child);
             return child;
         } catch (IOException notStarted) {
-            throw new InstallationFailure("%s does not start: %s".formatted(name, notStarted.getMessage()), notStarted);
+            throw new InstallationFailure("cannot start %s: %s".formatted(name, notStarted.getMessage()), notStarted);
         }
     }
 

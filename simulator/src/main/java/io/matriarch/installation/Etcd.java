@@ -103,7 +103,7 @@ public final class Etcd {
                 return isHealthy(http, health);
             });
             if (!answers) {
-                throw new InstallationFailure("etcd does not answer; see " + workplace.log(member.name()));
+                throw new InstallationFailure("etcd did not become ready; see " + workplace.log(member.name()));
             }
         }
     }

@@ -51,7 +51,7 @@ public final class NodeProcesses {
 
     public static String describe(ProcessHandle process) {
         var line = commandLine(process.pid());
-        return "%d (%s)".formatted(process.pid(), line.isBlank() ? "ended meanwhile" : line.strip());
+        return "%d (%s)".formatted(process.pid(), line.isBlank() ? "already exited" : line.strip());
     }
 
     private static List<ProcessHandle> matching(Predicate<ProcessHandle> wanted) {

@@ -44,7 +44,7 @@ public final class OrchestratorProcess {
         });
         if (!ready) {
             throw new InstallationFailure(
-                    "the orchestrator does not become ready; see " + workplace.log("orchestrator"));
+                    "the orchestrator did not become ready; see " + workplace.log("orchestrator"));
         }
         return child;
     }

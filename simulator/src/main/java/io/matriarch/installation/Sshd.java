@@ -66,7 +66,7 @@ public final class Sshd {
         });
         if (!listens) {
             throw new InstallationFailure(
-                    "sshd of %s does not listen; see %s".formatted(node.instance(), workplace.log(log(node))));
+                    "sshd of %s is not listening; see %s".formatted(node.instance(), workplace.log(log(node))));
         }
         return child;
     }

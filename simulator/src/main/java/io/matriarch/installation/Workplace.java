@@ -41,9 +41,9 @@ public record Workplace(Path root) {
             return workplace;
         } catch (FileAlreadyExistsException leftBehind) {
             throw new InstallationFailure(
-                    "%s is there already, left by an earlier run; look at it and remove it".formatted(root));
+                    "%s already exists from an earlier run; check its contents and remove it".formatted(root));
         } catch (IOException e) {
-            throw new InstallationFailure("no directory to work in: " + e.getMessage(), e);
+            throw new InstallationFailure("cannot create the working directory: " + e.getMessage(), e);
         }
     }
 

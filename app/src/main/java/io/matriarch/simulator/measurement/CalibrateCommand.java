@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         hidden = true,
         description = {
             "Measure how long PostgreSQL, etcd, disks and agents take on this machine, for the simulator.",
-            "Run scripts/calibrate instead: it starts the etcd and the sshd that this command wants."
+            "Run scripts/calibrate instead: it starts the etcd and sshd that this command requires."
         })
 public final class CalibrateCommand implements Subcommand, Callable<Integer> {
 
@@ -42,14 +42,18 @@ public final class CalibrateCommand implements Subcommand, Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "20",
-            description = "How often what takes long is done (default ${DEFAULT-VALUE}).")
+            description = "Number of repetitions of slow operations (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--out", paramLabel = "FILE", required = true, description = "Where the calibration goes.")
+    @Option(names = "--out", paramLabel = "FILE", required = true, description = "Output file for the calibration.")
     @SuppressWarnings("NullAway.Init")
     private Path out;
 
-    @Option(names = "--name", paramLabel = "TEXT", required = true, description = "What was measured, for people.")
+    @Option(
+            names = "--name",
+            paramLabel = "TEXT",
+            required = true,
+            description = "Description of the measured machine.")
     @SuppressWarnings("NullAway.Init")
     private String name;
 
@@ -57,30 +61,39 @@ public final class CalibrateCommand implements Subcommand, Callable<Integer> {
             names = "--directory",
             paramLabel = "DIR",
             required = true,
-            description = "For all files; belongs to whom PostgreSQL runs as.")
+            description = "Working directory, owned by the user that runs PostgreSQL.")
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @Option(names = "--etcd", paramLabel = "URL", required = true, split = ",", description = "Of a fresh etcd.")
+    @Option(
+            names = "--etcd",
+            paramLabel = "URL",
+            required = true,
+            split = ",",
+            description = "Client URLs of an empty etcd.")
     @SuppressWarnings("NullAway.Init")
     private List<String> etcd;
 
-    @Option(names = "--ssh-user", required = true, description = "Who logs in.")
+    @Option(names = "--ssh-user", required = true, description = "SSH user.")
     @SuppressWarnings("NullAway.Init")
     private String sshUser;
 
-    @Option(names = "--ssh-port", required = true, description = "Of an sshd on 127.0.0.1.")
+    @Option(names = "--ssh-port", required = true, description = "Port of an sshd on 127.0.0.1.")
     private int sshPort;
 
-    @Option(names = "--ssh-identity", paramLabel = "FILE", required = true, description = "The key to log in with.")
+    @Option(names = "--ssh-identity", paramLabel = "FILE", required = true, description = "SSH private key.")
     @SuppressWarnings("NullAway.Init")
     private Path sshIdentity;
 
-    @Option(names = "--ssh-known-hosts", paramLabel = "FILE", required = true, description = "The sshd's key.")
+    @Option(
+            names = "--ssh-known-hosts",
+            paramLabel = "FILE",
+            required = true,
+            description = "known_hosts file with the host key of that sshd.")
     @SuppressWarnings("NullAway.Init")
     private Path sshKnownHosts;
 
-    @Option(names = "--jar", paramLabel = "FILE", required = true, description = "The agent's.")
+    @Option(names = "--jar", paramLabel = "FILE", required = true, description = "The agent's jar.")
     @SuppressWarnings("NullAway.Init")
     private Path jar;
 
@@ -93,7 +106,7 @@ public final class CalibrateCommand implements Subcommand, Callable<Integer> {
         var bench = new Bench(directory.toAbsolutePath(), rounds, Ticker.system(), Pause.real());
         var samples = new Samples(bench.ticker());
         try {
-            say("pledges and events");
+            say("agent state file and journal");
             new DiskMeasurement(bench, samples).run();
             say("etcd");
             new EtcdMeasurement(bench, samples).run(etcd);
@@ -114,25 +127,34 @@ public final class CalibrateCommand implements Subcommand, Callable<Integer> {
         delays.put(
                 "network",
                 new Entry(
-                        0.2,
-                        2,
-                        0,
-                        "assumed: one way between two hosts of one data centre; on loopback there is nothing to measure"));
+                        0.2, 2, 0, "assumed one-way latency within a data centre; it cannot be measured on loopback"));
         note(delays, samples, "walFlush", "a one-row insert, committed, as its client sees it; loopback included");
-        note(delays, samples, "promote", "until writes are accepted, after the leader was killed");
-        note(delays, samples, "fastShutdown", "of a leader with a standby, checkpoint of little included");
+        note(delays, samples, "promote", "until writes are accepted, after the primary was killed");
+        note(delays, samples, "fastShutdown", "of a primary with a standby, including a small checkpoint");
         note(delays, samples, "kill", "until no process is left");
-        note(delays, samples, "startClean", "a leader after a shutdown, a standby after a rewind; until connections");
-        note(delays, samples, "crashRecovery", "after a kill under load, a few MB of WAL to replay; until connections");
+        note(
+                delays,
+                samples,
+                "startClean",
+                "a primary after a shutdown, a standby after a rewind; until it accepts connections");
+        note(
+                delays,
+                samples,
+                "crashRecovery",
+                "after a kill under load, with a few MB of WAL to replay; until it accepts connections");
         note(delays, samples, "initdb", "with checksums and our configuration");
         note(delays, samples, "baseBackup", "of a database of some tens of MB");
         note(delays, samples, "rewind", "of a database of some tens of MB that has diverged by a row");
-        note(delays, samples, "walEnd", "of a killed leader");
-        note(delays, samples, "reconnect", "of a WAL receiver that was ended, its wait before another try included");
-        note(delays, samples, "look", "at a leader and at a standby in turn");
-        note(delays, samples, "etcd", "three members on loopback and one disk: keepalive with read; take and release");
+        note(delays, samples, "walEnd", "of a killed primary");
+        note(delays, samples, "reconnect", "of a terminated WAL receiver, including its retry interval");
+        note(delays, samples, "look", "health check, alternating between a primary and a standby");
+        note(
+                delays,
+                samples,
+                "etcd",
+                "three members on loopback and one disk: keepalive with read; acquire and release");
         note(delays, samples, "pledge", "written, fsynced and renamed, directory fsynced");
-        note(delays, samples, "sshConnect", "login, survey and attachment to an agent that runs; loopback");
+        note(delays, samples, "sshConnect", "login, host check and attachment to a running agent; loopback");
         note(delays, samples, "agentStart", "from its start over SSH until it is attached; loopback");
         note(delays, samples, "journal", "one event of 500 bytes in the journal's file, committed");
         return new CalibrationFile(name, delays);

@@ -56,7 +56,7 @@ public record CalibrationFile(String name, SequencedMap<String, Entry> delays) {
         try {
             return MAPPER.readValue(json, CalibrationFile.class);
         } catch (JsonProcessingException wrong) {
-            throw new IllegalArgumentException("no calibration: " + wrong.getOriginalMessage(), wrong);
+            throw new IllegalArgumentException("invalid calibration file: " + wrong.getOriginalMessage(), wrong);
         }
     }
 
@@ -96,7 +96,7 @@ public record CalibrationFile(String name, SequencedMap<String, Entry> delays) {
                 delay("agentStart"),
                 delay("journal"));
         var known = Calibration.class.getRecordComponents().length - 1;
-        Require.that(delays.size() == known, "a calibration has %s delays, not %s", known, delays.size());
+        Require.that(delays.size() == known, "a calibration must have %s delays, not %s", known, delays.size());
         return calibration;
     }
 

@@ -67,7 +67,7 @@ public final class Corpus {
     private static String text(String file) {
         try (var stream = Corpus.class.getResourceAsStream(file)) {
             if (stream == null) {
-                throw new FileNotFoundException("the corpus has no " + file);
+                throw new FileNotFoundException("regression plan not found: " + file);
             }
             return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

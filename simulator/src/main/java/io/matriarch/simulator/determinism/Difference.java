@@ -31,7 +31,7 @@ public record Difference(int number, Optional<String> before, Optional<String> h
     /** Three lines for people. */
     public List<String> lines() {
         return List.of(
-                "the last in common  " + before.orElse("(none)"),
+                "last common event   " + before.orElse("(none)"),
                 "here, number %-6d %s".formatted(number, here.orElse("(ended)")),
                 "there, number %-5d %s".formatted(number, there.orElse("(ended)")));
     }

@@ -38,6 +38,6 @@ public record Digest(long seed, long value, long happenings) {
     /** For people: the digest and how many things happened. */
     @Override
     public String toString() {
-        return "%s after %d happenings".formatted(HexFormat.of().toHexDigits(value), happenings);
+        return "%s after %d trace events".formatted(HexFormat.of().toHexDigits(value), happenings);
     }
 }

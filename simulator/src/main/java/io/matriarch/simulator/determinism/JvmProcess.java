@@ -59,7 +59,7 @@ public final class JvmProcess implements OtherJvm {
             var exit = process.waitFor();
             if (exit != 0) {
                 var said = Files.readAllLines(errors);
-                throw new IOException("the other JVM ended with %d: %s"
+                throw new IOException("the second JVM exited with code %d: %s"
                         .formatted(
                                 exit,
                                 String.join("\n", said.subList(Math.max(0, said.size() - LAST_WORDS), said.size()))));

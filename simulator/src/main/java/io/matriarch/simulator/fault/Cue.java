@@ -11,6 +11,6 @@ import java.time.Duration;
 public record Cue(Moment moment, Duration after) {
 
     public Cue {
-        Require.that(PlannedFault.isWithinReach(after), "after %s is not from 0s to %s", after, PlannedFault.LATEST);
+        Require.that(PlannedFault.isWithinReach(after), "after %s must be from 0s to %s", after, PlannedFault.LATEST);
     }
 }

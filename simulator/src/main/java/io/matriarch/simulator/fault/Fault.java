@@ -18,7 +18,7 @@ public sealed interface Fault {
      */
     record KilledUnderLoad(Target target, double seconds) implements OnNodes {
         public KilledUnderLoad {
-            Require.that(seconds > 0 && seconds <= 600, "seconds %s: from 0 to 600", seconds);
+            Require.that(seconds > 0 && seconds <= 600, "seconds %s must be above 0 and at most 600", seconds);
         }
 
         @Override
@@ -107,14 +107,14 @@ public sealed interface Fault {
     /** The node's monotonic clock runs at {@code rate} of real time, 0.5 to 2. Lasts. */
     record ClockRate(Target target, double rate) implements OnNodes {
         public ClockRate {
-            Require.that(rate >= 0.5 && rate <= 2, "rate %s is not from 0.5 to 2", rate);
+            Require.that(rate >= 0.5 && rate <= 2, "rate %s must be from 0.5 to 2", rate);
         }
     }
 
     /** Wall clocks of orchestrators are set by so much, a day at most; monotonic clocks are not. */
     record ClockStepped(double seconds) implements Fault {
         public ClockStepped {
-            Require.that(Math.abs(seconds) <= 86_400, "seconds %s is not from -86400 to 86400", seconds);
+            Require.that(Math.abs(seconds) <= 86_400, "seconds %s must be from -86400 to 86400", seconds);
         }
     }
 
@@ -141,14 +141,14 @@ public sealed interface Fault {
     /** Every message is lost with that probability, 0.9 at most, and has to be sent again; some arrive twice. Lasts. */
     record NetworkLossy(double probability) implements Fault {
         public NetworkLossy {
-            Require.that(probability >= 0 && probability <= 0.9, "probability %s is not from 0 to 0.9", probability);
+            Require.that(probability >= 0 && probability <= 0.9, "probability %s must be from 0 to 0.9", probability);
         }
     }
 
     /** Every way takes so many times as long, 1 to 10,000. Lasts. */
     record NetworkSlow(double factor) implements Fault {
         public NetworkSlow {
-            Require.that(factor >= 1 && factor <= 10_000, "factor %s is not from 1 to 10000", factor);
+            Require.that(factor >= 1 && factor <= 10_000, "factor %s must be from 1 to 10000", factor);
         }
     }
 
@@ -166,7 +166,7 @@ public sealed interface Fault {
     /** Calls are carried out with that probability and time out all the same. Lasts. */
     record EtcdAmbiguous(double probability) implements Fault {
         public EtcdAmbiguous {
-            Require.that(probability >= 0 && probability <= 1, "probability %s is not from 0 to 1", probability);
+            Require.that(probability >= 0 && probability <= 1, "probability %s must be from 0 to 1", probability);
         }
     }
 
@@ -205,14 +205,14 @@ public sealed interface Fault {
     /** Writes to the journal take so long, a minute at most. Lasts. */
     record JournalSlow(double seconds) implements Fault {
         public JournalSlow {
-            Require.that(seconds >= 0 && seconds <= 60, "seconds %s is not from 0 to 60", seconds);
+            Require.that(seconds >= 0 && seconds <= 60, "seconds %s must be from 0 to 60", seconds);
         }
     }
 
     /** Writes are committed with that probability and reported as failed all the same. Lasts. */
     record JournalAmbiguous(double probability) implements Fault {
         public JournalAmbiguous {
-            Require.that(probability >= 0 && probability <= 1, "probability %s is not from 0 to 1", probability);
+            Require.that(probability >= 0 && probability <= 1, "probability %s must be from 0 to 1", probability);
         }
     }
 

@@ -2,13 +2,13 @@ package io.matriarch.simulator.fault;
 
 /** What part of the world a fault is in. */
 public enum FaultArea {
-    POSTGRES("PostgreSQL: killed, hung, its disk, its replication"),
+    POSTGRES("PostgreSQL: crashes, hangs, disk and replication faults"),
     NODE("hosts and agents: crashes, freezes, clocks"),
-    NETWORK("the ways between hosts: cut, lossy, slow"),
-    ETCD("etcd: frozen, without quorum, ambiguous, a new leader"),
+    NETWORK("the network: partitions, packet loss, latency"),
+    ETCD("etcd: freezes, quorum loss, ambiguous responses, leader elections"),
     ORCHESTRATOR("orchestrators and their journal"),
-    OPERATOR("what operators ask for in the middle of it all"),
-    UPSTREAM("the server outside that a standby cluster follows: cut off, gone, replaced");
+    OPERATOR("operator commands during faults"),
+    UPSTREAM("the external upstream of a standby cluster: partitioned, down, replaced");
 
     private final String sentence;
 

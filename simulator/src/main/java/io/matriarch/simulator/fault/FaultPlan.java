@@ -23,19 +23,19 @@ public record FaultPlan(
     public FaultPlan {
         Require.that(
                 nodes >= LEAST_NODES && nodes <= MOST_NODES,
-                "nodes %s is not from %s to %s",
+                "nodes %s must be from %s to %s",
                 nodes,
                 LEAST_NODES,
                 MOST_NODES);
         Require.that(
                 offline >= 0 && offline <= nodes - LEAST_NODES,
-                "offline %s is not from 0 to %s",
+                "offline %s must be from 0 to %s",
                 offline,
                 nodes - LEAST_NODES);
         for (var fault : faults) {
             Require.that(
                     standbyCluster || !fault.fault().needsUpstream(),
-                    "%s happens only to a standby cluster",
+                    "%s applies only to a standby cluster",
                     fault.fault().word());
         }
         faults = faults.stream().sorted(Comparator.comparing(PlannedFault::at)).toList();

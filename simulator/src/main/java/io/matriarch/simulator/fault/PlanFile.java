@@ -58,10 +58,7 @@ public final class PlanFile {
             return read(file.toString(), Files.readString(file));
         } catch (IOException e) {
             return new Refused(List.of(new PlanError(
-                    file.toString(),
-                    "",
-                    "",
-                    "there is no such file, or it may not be read as text (%s)".formatted(e))));
+                    file.toString(), "", "", "file not found or not readable as text (%s)".formatted(e))));
         }
     }
 
@@ -81,7 +78,7 @@ public final class PlanFile {
                     : "line %d, column %d"
                             .formatted(
                                     e.getLocation().getLineNr(), e.getLocation().getColumnNr());
-            return new Refused(List.of(new PlanError(file, place, "", "not JSON: " + e.getOriginalMessage())));
+            return new Refused(List.of(new PlanError(file, place, "", "invalid JSON: " + e.getOriginalMessage())));
         }
     }
 

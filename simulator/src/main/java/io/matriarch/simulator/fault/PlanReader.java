@@ -47,12 +47,12 @@ final class PlanReader {
     /** Empty when something is wrong. */
     Optional<StoredPlan> read(JsonNode root) {
         if (!root.isObject()) {
-            return refuse("", root, "an object with nodes and faults");
+            return refuse("", root, "expected an object with nodes and faults");
         }
         refuseUnknown("", root, FIELDS);
         var settings = root.path("settings");
         if (!settings.isMissingNode() && !settings.isObject()) {
-            refuse("settings", settings, "an object with any of " + String.join(", ", SETTINGS));
+            refuse("settings", settings, "expected an object with any of " + String.join(", ", SETTINGS));
         }
         refuseUnknown("settings.", settings, SETTINGS);
         var nodes = nodes(root.path("nodes"));
@@ -91,13 +91,13 @@ final class PlanReader {
                 .map(PlannedFault::fault)
                 .filter(fault -> !declared && fault.needsUpstream())
                 .findFirst();
-        needing.ifPresent(fault -> errors.add(
-                new PlanError(file, "standby_cluster", "false", "true, for %s needs it".formatted(fault.word()))));
+        needing.ifPresent(fault -> errors.add(new PlanError(
+                file, "standby_cluster", "false", "must be true, because %s requires it".formatted(fault.word()))));
         return declared || needing.isPresent();
     }
 
     private int nodes(JsonNode node) {
-        var rule = "how many instances the cluster has, from %d to %d"
+        var rule = "expected the number of instances, from %d to %d"
                 .formatted(FaultPlan.LEAST_NODES, FaultPlan.MOST_NODES);
         if (node.isInt() && node.intValue() >= FaultPlan.LEAST_NODES && node.intValue() <= FaultPlan.MOST_NODES) {
             return node.intValue();
@@ -110,13 +110,17 @@ final class PlanReader {
         if (node.isMissingNode() || (node.isInt() && node.intValue() >= 0 && node.intValue() <= most)) {
             return node.asInt();
         }
-        refuse("offline", node, "how many of the nodes never lead, from 0 to %d: two have to be left".formatted(most));
+        refuse(
+                "offline",
+                node,
+                "expected the number of offline instances, from 0 to %d; two instances must remain eligible for promotion"
+                        .formatted(most));
         return 0;
     }
 
     private boolean flag(String path, JsonNode node) {
         if (!node.isMissingNode() && !node.isBoolean()) {
-            refuse(path, node, "true or false");
+            refuse(path, node, "expected true or false");
         }
         return node.asBoolean();
     }
@@ -133,14 +137,14 @@ final class PlanReader {
 
     private boolean isRto(Duration rto) {
         if (!rto.isPositive()) {
-            errors.add(new PlanError(file, "settings.pg_rto", Seconds.write(rto), "more than nothing"));
+            errors.add(new PlanError(file, "settings.pg_rto", Seconds.write(rto), "must be greater than 0"));
         }
         return rto.isPositive();
     }
 
     private List<PlannedFault> faults(JsonNode array) {
         if (!array.isArray()) {
-            refuse("faults", array, "a list of faults, which may be empty");
+            refuse("faults", array, "expected a list of faults, which may be empty");
             return List.of();
         }
         var faults = new ArrayList<PlannedFault>();
@@ -152,7 +156,7 @@ final class PlanReader {
 
     private Optional<PlannedFault> fault(String path, JsonNode node) {
         if (!node.isObject()) {
-            return refuse(path, node, "an object with at, fault, and what the fault is made of");
+            return refuse(path, node, "expected an object with at, fault and the fault's parameters");
         }
         var kind = kind(path + ".fault", node.path("fault"));
         if (kind.isEmpty()) {
@@ -177,11 +181,12 @@ final class PlanReader {
         if (node.path("upon").isMissingNode()) {
             return node.path("after").isMissingNode()
                     ? Optional.empty()
-                    : refuse(path + ".after", node.path("after"), "nothing without upon: after what?");
+                    : refuse(path + ".after", node.path("after"), "after requires upon");
         }
         var moment = Moment.of(node.path("upon").asText());
         if (moment.isEmpty()) {
-            return refuse(path + ".upon", node.path("upon"), "what it waits for: " + String.join(", ", MOMENTS));
+            return refuse(
+                    path + ".upon", node.path("upon"), "expected one of the triggers " + String.join(", ", MOMENTS));
         }
         return within(path + ".after", node.path("after")).map(after -> new Cue(moment.get(), after));
     }
@@ -190,7 +195,7 @@ final class PlanReader {
         var kind = FaultKind.of(node.asText());
         if (kind.isEmpty()) {
             var words = Arrays.stream(FaultKind.values()).map(FaultKind::word).toList();
-            refuse(path, node, "the word of a fault" + NearMiss.question(node.asText(), words));
+            refuse(path, node, "unknown fault" + NearMiss.question(node.asText(), words));
         }
         return kind;
     }
@@ -201,7 +206,7 @@ final class PlanReader {
         }
         return node.isMissingNode()
                 ? Optional.of(Duration.ZERO)
-                : refuse(path, node, "nothing: %s is over at once".formatted(kind.word()));
+                : refuse(path, node, "must be omitted: %s is instantaneous".formatted(kind.word()));
     }
 
     private Optional<Duration> within(String path, JsonNode node) {
@@ -211,7 +216,7 @@ final class PlanReader {
         var duration = duration(path, node);
         if (duration.filter(d -> d.isNegative() || d.compareTo(PlannedFault.LATEST) > 0)
                 .isPresent()) {
-            return refuse(path, node, "from 0s to " + Seconds.write(PlannedFault.LATEST));
+            return refuse(path, node, "must be from 0s to " + Seconds.write(PlannedFault.LATEST));
         }
         return duration;
     }
@@ -236,12 +241,12 @@ final class PlanReader {
         if (type == Target.class) {
             return TARGETS.contains(node.asText())
                     ? Optional.of(Target.valueOf(node.asText().toUpperCase(Locale.ROOT)))
-                    : refuse(path, node, "whom it hits: " + String.join(", ", TARGETS));
+                    : refuse(path, node, "expected one of the targets " + String.join(", ", TARGETS));
         }
         if (type == boolean.class) {
-            return node.isBoolean() ? Optional.of(node.booleanValue()) : refuse(path, node, "true or false");
+            return node.isBoolean() ? Optional.of(node.booleanValue()) : refuse(path, node, "expected true or false");
         }
-        return node.isNumber() ? Optional.of(node.doubleValue()) : refuse(path, node, "a number");
+        return node.isNumber() ? Optional.of(node.doubleValue()) : refuse(path, node, "expected a number");
     }
 
     private Optional<String> text(JsonNode root, String field) {
@@ -249,7 +254,7 @@ final class PlanReader {
         if (node.isMissingNode()) {
             return Optional.empty();
         }
-        return node.isTextual() ? Optional.of(node.textValue()) : refuse(field, node, "a text");
+        return node.isTextual() ? Optional.of(node.textValue()) : refuse(field, node, "expected a string");
     }
 
     private OptionalLong whole(String path, JsonNode node, long least) {
@@ -259,7 +264,7 @@ final class PlanReader {
         if (node.isIntegralNumber() && node.canConvertToLong() && node.longValue() >= least) {
             return OptionalLong.of(node.longValue());
         }
-        refuse(path, node, least == 0 ? "a whole number, 0 or more" : "a whole number");
+        refuse(path, node, least == 0 ? "expected an integer, 0 or more" : "expected an integer");
         return OptionalLong.empty();
     }
 
@@ -274,7 +279,7 @@ final class PlanReader {
     private void refuseUnknown(String prefix, JsonNode object, Collection<String> known) {
         object.fieldNames().forEachRemaining(name -> {
             if (!known.contains(name)) {
-                refuse(prefix + name, object.path(name), "there is no such field" + NearMiss.question(name, known));
+                refuse(prefix + name, object.path(name), "unknown field" + NearMiss.question(name, known));
             }
         });
     }

@@ -20,8 +20,8 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
     public static final Duration LONGEST_STALL = Duration.ofSeconds(5);
 
     public PlannedFault {
-        Require.that(isWithinReach(at), "at %s is not from 0s to %s", at, LATEST);
-        Require.that(isWithinReach(lasts), "lasts %s is not from 0s to %s", lasts, LATEST);
+        Require.that(isWithinReach(at), "at %s must be from 0s to %s", at, LATEST);
+        Require.that(isWithinReach(lasts), "lasts %s must be from 0s to %s", lasts, LATEST);
     }
 
     /** One that waits for nothing. */

@@ -160,7 +160,7 @@ public record Profile(
         var profile = ALL.get(name);
         Require.that(
                 profile != null,
-                "there is no such profile%s; the profiles are %s, and each fault's word",
+                "unknown profile%s; use one of %s, or the name of a fault",
                 NearMiss.question(name, ALL.keySet()),
                 String.join(", ", generalNames()));
         return Objects.requireNonNull(profile);
@@ -319,46 +319,35 @@ public record Profile(
                 .toList();
         var all = new LinkedHashMap<String, Profile>();
         add(all, "single-fault", "exactly one fault, of any kind", Style.SINGLE, every);
-        add(all, "pair", "one fault of any kind, and one that costs a leader its place", Style.PAIR, every);
+        add(all, "pair", "one fault of any kind, and one that causes a failover", Style.PAIR, every);
         add(all, "cascade", "two to six faults, each soon after the one before", Style.CASCADE, every);
+        add(all, "moments", "one fault that causes a failover, and more at specific steps of it", Style.MOMENTS, every);
         add(
                 all,
-                "moments",
-                "one fault that costs a leader its place, and more at moments of the change",
-                Style.MOMENTS,
+                "swarm",
+                "one to eight faults at any time; each kind is disabled in half of the trials",
+                Style.SWARM,
                 every);
-        add(all, "swarm", "one to eight faults at any time, each kind off in half of the trials", Style.SWARM, every);
-        add(all, "calm", "no fault at all: nothing may happen", Style.CALM, List.of());
-        add(all, "bootstrap", "one to eight faults while the cluster is being built", Style.BUILDING, every);
-        add(all, "gray", "faults that leave something half alive, one to eight", Style.SWARM, GRAY);
+        add(all, "calm", "no faults: no failover may happen", Style.CALM, List.of());
+        add(all, "bootstrap", "one to eight faults during bootstrap", Style.BUILDING, every);
+        add(all, "gray", "one to eight gray failures, which leave a component partly working", Style.SWARM, GRAY);
         add(all, inQuorumMode("quorum", "exactly one fault, of any kind", Style.SINGLE, every));
         add(
                 all,
                 inQuorumMode(
                         "quorum-cascade", "two to six faults, each soon after the one before", Style.CASCADE, every));
-        add(all, inQuorumMode("quorum-moments", "faults at moments of a change of leaders", Style.MOMENTS, every));
+        add(all, inQuorumMode("quorum-moments", "faults at specific steps of a failover", Style.MOMENTS, every));
         add(all, inQuorumMode("quorum-swarm", "one to eight faults at any time", Style.SWARM, every));
         var busy = "a high write rate, heavy-tailed delays and stalls of up to 5 s, and no failure";
         add(all, "busy", busy, Style.STALLS, Stalls.KINDS);
         add(all, inQuorumMode("quorum-busy", busy, Style.STALLS, Stalls.KINDS));
-        add(
-                all,
-                "unusual",
-                "faults that hardly ever happen, at moments of a change of leaders",
-                Style.MOMENTS,
-                UNUSUAL);
-        add(
-                all,
-                inQuorumMode(
-                        "quorum-unusual",
-                        "faults that hardly ever happen, at moments of a change of leaders",
-                        Style.MOMENTS,
-                        UNUSUAL));
+        add(all, "unusual", "rare faults at specific steps of a failover", Style.MOMENTS, UNUSUAL);
+        add(all, inQuorumMode("quorum-unusual", "rare faults at specific steps of a failover", Style.MOMENTS, UNUSUAL));
         add(
                 all,
                 new Profile(
                         "standby-cluster",
-                        "one fault in a cluster that is a standby of a server outside, and in half of the trials its promotion",
+                        "one fault in a standby cluster with an external upstream, which is promoted in half of the trials",
                         Style.SINGLE_AND_PROMOTION,
                         ofStandbys,
                         Durability.AS_SET,
@@ -367,7 +356,7 @@ public record Profile(
                 all,
                 new Profile(
                         "quorum-standby-cluster",
-                        "the same in quorum mode, which begins with the promotion",
+                        "as standby-cluster, in quorum mode from the promotion on",
                         Style.SINGLE_AND_PROMOTION,
                         ofStandbys,
                         Durability.QUORUM,

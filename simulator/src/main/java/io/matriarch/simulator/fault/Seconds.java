@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Durations as people write them: {@code 12.345s}, {@code 200ms}; ISO 8601's {@code PT12.345S} is understood too. */
 public final class Seconds {
 
-    static final String RULE = "a duration such as 12.345s, 200ms or PT12.345S";
+    static final String RULE = "expected a duration such as 12.345s, 200ms or PT12.345S";
 
     private static final Pattern FORM = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m)");
 

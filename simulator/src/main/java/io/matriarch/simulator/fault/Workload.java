@@ -14,7 +14,8 @@ public record Workload(long writeBytesPerSecond, boolean localClient, boolean he
     /** Below the speed at which a simulated standby replays the WAL of three clients. */
     public static final long MOST_BYTES_PER_SECOND = 32L << 20;
 
-    public static final String RATE_RULE = "bytes of WAL a second for each client, from 0 to " + MOST_BYTES_PER_SECOND;
+    public static final String RATE_RULE =
+            "expected WAL bytes per second for each client, from 0 to " + MOST_BYTES_PER_SECOND;
 
     /** Small transactions on both sides of a partition. */
     public static final Workload DEFAULT = new Workload(0, true, false);

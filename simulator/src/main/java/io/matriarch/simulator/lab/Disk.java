@@ -33,7 +33,7 @@ final class Disk {
             file.write(java.nio.ByteBuffer.wrap(new byte[] {0}), BYTES - 1);
             Files.createDirectories(mountPoint);
         } catch (IOException e) {
-            throw new InstallationFailure("no disk can be made: " + e.getMessage(), e);
+            throw new InstallationFailure("cannot create a disk image: " + e.getMessage(), e);
         }
         Programs.output(List.of("mkfs.ext4", "-q", "-m", "0", image.toString()));
         Programs.output(List.of("mount", "-o", "loop", image.toString(), mountPoint.toString()));

@@ -155,7 +155,7 @@ public final class Lab implements AutoCloseable {
         workplace.write(workplace.inventory(), inventory);
         api.apply(workplace.inventory().toString(), inventory);
         if (!time.await(BUILD_LIMIT, this::isWell)) {
-            throw new InstallationFailure("the cluster is not up after %d s".formatted(BUILD_LIMIT.toSeconds()));
+            throw new InstallationFailure("the cluster did not start within %d s".formatted(BUILD_LIMIT.toSeconds()));
         }
     }
 
@@ -169,7 +169,7 @@ public final class Lab implements AutoCloseable {
         try {
             account.own(directory);
         } catch (IOException e) {
-            throw new InstallationFailure("%s cannot be given away: %s".formatted(directory, e.getMessage()), e);
+            throw new InstallationFailure("cannot change the owner of %s: %s".formatted(directory, e.getMessage()), e);
         }
         labHost.bootFirst();
     }

@@ -41,7 +41,7 @@ final class Namespaces implements AutoCloseable {
             if (channel.tryLock() == null) {
                 channel.close();
                 throw new InstallationFailure(
-                        "another laboratory called %s stands on this machine; give this one a name and a range of its own"
+                        "another live run named %s is using this machine; choose a different name and address range "
                                         .formatted(net.prefix())
                                 + " with --network, such as --network my:10.98.0");
             }

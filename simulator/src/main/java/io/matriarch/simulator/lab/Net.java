@@ -18,17 +18,18 @@ public record Net(String prefix, String range) {
     private static final int NODES = 10;
 
     public Net {
-        Require.that(prefix.matches("[a-z][a-z0-9]{0,5}"), "'%s' is not one to six small letters and digits", prefix);
+        Require.that(
+                prefix.matches("[a-z][a-z0-9]{0,5}"), "'%s' must be one to six lower-case letters and digits", prefix);
         Require.that(
                 range.matches("(10\\.\\d{1,3}|192\\.168)\\.\\d{1,3}"),
-                "'%s' is not the first three bytes of a private address, such as 10.99.0",
+                "'%s' must be the first three octets of a private address, such as 10.99.0",
                 range);
     }
 
     /** From {@code PREFIX:RANGE}, such as {@code mx:10.99.0}. */
     public static Net parse(String text) {
         var colon = text.indexOf(':');
-        Require.that(colon > 0, "%s: it is not PREFIX:RANGE, such as mx:10.99.0", text);
+        Require.that(colon > 0, "%s: expected PREFIX:RANGE, such as mx:10.99.0", text);
         return new Net(text.substring(0, colon), text.substring(colon + 1));
     }
 

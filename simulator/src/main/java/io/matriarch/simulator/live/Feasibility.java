@@ -9,14 +9,15 @@ import java.util.Optional;
 /** Which faults cannot be done to real processes, and why. */
 public final class Feasibility {
 
-    private static final String NOBODY_OUTSIDE = "the lab has no server outside that a cluster could follow";
+    private static final String NOBODY_OUTSIDE = "a live run has no external upstream for a standby cluster";
 
     private Feasibility() {}
 
     /** Why it cannot be done as planned; empty when it can. */
     static Optional<String> obstacle(PlannedFault planned) {
         return planned.upon()
-                .map(cue -> "nobody outside sees the moment " + cue.moment().word())
+                .map(cue ->
+                        "a live run cannot observe the trigger " + cue.moment().word())
                 .or(() -> obstacle(planned.fault().kind()));
     }
 
@@ -28,27 +29,29 @@ public final class Feasibility {
     /** Why it cannot be done; empty when it can. */
     public static Optional<String> obstacle(FaultKind kind) {
         return switch (kind) {
-            case POWER_LOST -> Optional.of("what was not synced is in this machine's memory, which keeps its power");
-            case DATA_LOST, VOLUME_SWAPPED -> Optional.of("a host has one disk, with all that the agent keeps");
-            case REWIND_FAILS -> Optional.of("pg_rewind is the real one");
-            case PROMOTED_BY_HAND -> Optional.of("the lab's clients write to whoever accepts it");
-            case KILLED_UNDER_LOAD -> Optional.of("the lab's clients do not write so much");
-            case DISK_RUNS_FULL -> Optional.of("a lab's disk is so small that little room is left always");
-            case CLOCK_RATE, CLOCK_STEPPED -> Optional.of("all hosts have this machine's clock");
-            case NETWORK_SLOW -> Optional.of("it takes a network emulator in the kernel to delay packets");
-            case ETCD_AMBIGUOUS, ETCD_WATCHES_LOST -> Optional.of("etcd is the real one");
-            case LOGINS_BROKEN -> Optional.of("all hosts have this machine's processes");
-            case AGENT_BROKEN -> Optional.of("all hosts have this machine's Java");
+            case POWER_LOST -> Optional.of("unsynced writes stay in this machine's page cache");
+            case DATA_LOST, VOLUME_SWAPPED ->
+                Optional.of("a host has a single disk, which also holds the agent's state");
+            case REWIND_FAILS -> Optional.of("failures cannot be injected into the real pg_rewind");
+            case PROMOTED_BY_HAND -> Optional.of("the live clients write to any server that accepts writes");
+            case KILLED_UNDER_LOAD -> Optional.of("the write rate of the live clients is too low");
+            case DISK_RUNS_FULL ->
+                Optional.of("the disks of a live run are so small that they are always low on space");
+            case CLOCK_RATE, CLOCK_STEPPED -> Optional.of("all hosts share this machine's clock");
+            case NETWORK_SLOW -> Optional.of("delaying packets requires netem in the kernel");
+            case ETCD_AMBIGUOUS, ETCD_WATCHES_LOST -> Optional.of("this fault cannot be injected into a real etcd");
+            case LOGINS_BROKEN -> Optional.of("all hosts share this machine's process table");
+            case AGENT_BROKEN -> Optional.of("all hosts share this machine's Java");
             case LEADER_KEY_DELETED, LEADER_KEY_OVERWRITTEN, KEYS_DELETED ->
-                Optional.of("the lab leaves the keys in etcd alone");
-            case WAL_SENDER_HUNG -> Optional.of("nobody outside sees when it handles an answer");
-            case ORCHESTRATOR_CRASHED_AFTER_PERSIST -> Optional.of("nobody outside sees that moment");
-            case TWO_ORCHESTRATORS -> Optional.of("there is one orchestrator");
-            case ORCHESTRATOR_PAUSED -> Optional.of("the lab does not pause the orchestrator");
-            case PARAMETERS_CHANGED, DURABILITY_CHANGED -> Optional.of("the lab has no inventory to change");
+                Optional.of("a live run does not modify keys in etcd");
+            case WAL_SENDER_HUNG -> Optional.of("a live run cannot observe when a response is handled");
+            case ORCHESTRATOR_CRASHED_AFTER_PERSIST -> Optional.of("a live run cannot observe that step");
+            case TWO_ORCHESTRATORS -> Optional.of("a live run has only one orchestrator");
+            case ORCHESTRATOR_PAUSED -> Optional.of("a live run does not pause the orchestrator");
+            case PARAMETERS_CHANGED, DURABILITY_CHANGED -> Optional.of("a live run does not change the inventory");
             case CLUSTER_PROMOTED, UPSTREAM_CUT_OFF, UPSTREAM_CRASHED, UPSTREAM_REPLACED -> Optional.of(NOBODY_OUTSIDE);
             case SNAPSHOT_STALE, JOURNAL_DOWN, JOURNAL_SLOW, JOURNAL_AMBIGUOUS ->
-                Optional.of("the journal is a file inside the orchestrator");
+                Optional.of("the journal is a file embedded in the orchestrator");
             case POSTMASTER_KILLED,
                     POSTMASTER_HUNG,
                     DISK_FULL,
@@ -92,10 +95,10 @@ public final class Feasibility {
                 .toList();
         if (profile.standbyClusters()) {
             throw new IllegalArgumentException(
-                    "%s cannot be done to real processes: %s".formatted(profile.name(), NOBODY_OUTSIDE));
+                    "%s is not supported with --live: %s".formatted(profile.name(), NOBODY_OUTSIDE));
         }
         if (kinds.isEmpty() && !profile.kinds().isEmpty()) {
-            throw new IllegalArgumentException("%s cannot be done to real processes: %s"
+            throw new IllegalArgumentException("%s is not supported with --live: %s"
                     .formatted(
                             profile.name(), obstacle(profile.kinds().getFirst()).orElseThrow()));
         }

@@ -55,7 +55,7 @@ final class KeptWrites {
             }
         }
         if (!risen.isEmpty()) {
-            violated(lastAt, "writes that were refused are in the database: %s".formatted(risen));
+            violated(lastAt, "rejected writes are present in the database: %s".formatted(risen));
         }
         if (!lost.isEmpty()) {
             judgeLost(lastAt, lost, seen, history);
@@ -81,7 +81,7 @@ final class KeptWrites {
         if (!forced && (bytes > may || may == 0)) {
             violated(
                     atNanos,
-                    "%d acknowledged writes are lost, %d bytes, the first of them %d by %s on timeline %s; %d bytes may be"
+                    "%d acknowledged writes (%d bytes) were lost, starting with write %d on %s, timeline %s; the limit is %d bytes"
                             .formatted(
                                     lost.size(),
                                     bytes,

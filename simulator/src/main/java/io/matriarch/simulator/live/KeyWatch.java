@@ -36,7 +36,7 @@ final class KeyWatch implements AutoCloseable {
             }
             case LeaderKey.Absent(var _, var revision, var _, var _, var _) -> {
                 held.ifPresent(before -> observations.ifPresent(
-                        all -> all.note(new Happening.KeyGone(before.holder(), "nobody holds it", revision))));
+                        all -> all.note(new Happening.KeyGone(before.holder(), "released or expired", revision))));
                 held = Optional.empty();
             }
             case LeaderKey.Unknown _ -> {}

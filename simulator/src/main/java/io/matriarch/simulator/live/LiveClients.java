@@ -115,7 +115,7 @@ final class LiveClients {
             statement.execute(TABLE);
         } catch (SQLException e) {
             throw new InstallationFailure(
-                    "the clients cannot make their table on %s: %s".formatted(leader, e.getMessage()), e);
+                    "the clients cannot create their table on %s: %s".formatted(leader, e.getMessage()), e);
         }
     }
 

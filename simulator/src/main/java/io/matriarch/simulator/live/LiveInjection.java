@@ -177,7 +177,7 @@ final class LiveInjection {
     }
 
     private static IllegalArgumentException impossible(Fault fault) {
-        return new IllegalArgumentException(fault.word() + " cannot be done to real processes");
+        return new IllegalArgumentException(fault.word() + " is not supported with --live");
     }
 
     private Runnable toggle(String what, Consumer<Boolean> condition) {

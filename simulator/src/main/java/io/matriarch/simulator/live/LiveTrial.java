@@ -63,7 +63,7 @@ public final class LiveTrial implements AutoCloseable {
         this.patience = patience;
         this.journal = new Journal(lab.api(), PERSISTENCE_ID + lab.cluster());
         this.key = new KeyWatch(lab);
-        LiveClients.prepare(lab, writable().orElseThrow(() -> new InstallationFailure("nobody accepts writes")));
+        LiveClients.prepare(lab, writable().orElseThrow(() -> new InstallationFailure("no instance accepts writes")));
     }
 
     /**
@@ -120,7 +120,7 @@ public final class LiveTrial implements AutoCloseable {
                 key.tell(observations);
                 clients.start();
                 if (!lab.time().await(FIRST_WRITE, () -> clients.leader().isPresent())) {
-                    throw new InstallationFailure("the clients cannot write, before anything was done");
+                    throw new InstallationFailure("the clients cannot write, before any fault was injected");
                 }
                 observations.note(new Happening.Built());
                 carryOut();
@@ -193,7 +193,7 @@ public final class LiveTrial implements AutoCloseable {
             if (!isWhole && violations.isEmpty()) {
                 violated(
                         Invariant.CONVERGES_AFTER_HEALING,
-                        "not whole %d s after healing".formatted(patience.toSeconds()));
+                        "not recovered %d s after the last fault ended".formatted(patience.toSeconds()));
             }
             judgeInside(truth);
             judgeData(observations.inOrderWith(inside));
@@ -234,7 +234,8 @@ public final class LiveTrial implements AutoCloseable {
                 if (isWhole && !lab.time().await(REPLAYED, () -> writes(host).equals(found))) {
                     violated(
                             Invariant.CONVERGES_AFTER_HEALING,
-                            "%s has other rows than %s: %s".formatted(host, leader.get(), difference(host, found)));
+                            "the rows of %s differ from those of %s: %s"
+                                    .formatted(host, leader.get(), difference(host, found)));
                 }
             }
         }
@@ -253,7 +254,7 @@ public final class LiveTrial implements AutoCloseable {
             missing.removeAll(here);
             var more = new HashSet<>(here);
             more.removeAll(found);
-            return "%d are missing, %d are not there".formatted(missing.size(), more.size());
+            return "%d missing, %d extra".formatted(missing.size(), more.size());
         }
 
         private TimelineHistory history(LabHost leader) {
@@ -270,7 +271,7 @@ public final class LiveTrial implements AutoCloseable {
                 if (!verification.holds()) {
                     violated(
                             Invariant.REPLAY_IS_LIVE_STATE,
-                            "replaying %d events gives another state: %s"
+                            "replaying %d events gives a different state: %s"
                                     .formatted(verification.sequence(), verification.differences()));
                 }
             } catch (InstallationFailure silent) {

@@ -56,9 +56,9 @@ final class Figures {
         var most = quorum ? QUORUM_P99_MS : ASYNC_P99_MS;
         var target = "at most %s with the default pg_rto, unless the primary looks slow".formatted(Words.millis(most));
         if (!Profile.named(facts.profile()).isPromised()) {
-            figures.add(new Figure(name, target, "this profile has several faults at a time", Status.NOT_MEASURED));
+            figures.add(new Figure(name, target, "this profile has concurrent faults", Status.NOT_MEASURED));
         } else if (!settings.rto().equals(ClusterSettings.DEFAULT_RTO) || facts.ownSettings()) {
-            figures.add(new Figure(name, target, "these are settings of your own", Status.NOT_MEASURED));
+            figures.add(new Figure(name, target, "custom settings are in use", Status.NOT_MEASURED));
         } else {
             bound(
                     name,

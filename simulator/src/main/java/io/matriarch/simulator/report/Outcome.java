@@ -4,7 +4,7 @@ import io.matriarch.simulator.invariant.Invariant;
 
 /** How a run ended, from good to worst: of several, the worst is told. The exit codes are a contract. */
 public enum Outcome {
-    PASSED(0, "everything held"),
+    PASSED(0, "passed"),
     /** What should have come right by itself did not. */
     LIVENESS(3, "liveness violated"),
     SLA_MISSED(2, "SLA missed"),

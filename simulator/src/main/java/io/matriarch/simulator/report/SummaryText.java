@@ -49,7 +49,7 @@ public final class SummaryText {
         lines.add(row("  fence, lease", rto.parts().fence(), true));
         lines.add(row("  promote", rto.parts().promote(), true));
         lines.add(row("  route", rto.parts().route(), true));
-        lines.add(row("RPO", report.rpo().allPerOutage(), false) + "   lost something: "
+        lines.add(row("RPO", report.rpo().allPerOutage(), false) + "   with data loss: "
                 + Words.counted(report.rpo().allLosses(), "time"));
         lines.add("");
     }
@@ -112,7 +112,7 @@ public final class SummaryText {
                 .mapToInt(row -> row.faults().length())
                 .max()
                 .orElse(0);
-        lines.add("%s  no write for, real                  simulated".formatted(" ".repeat(width)));
+        lines.add("%s  write outage, real                  simulated".formatted(" ".repeat(width)));
         for (var row : live.compared()) {
             lines.add("%s  %-34s  %-34s  %s"
                     .formatted(
@@ -121,7 +121,7 @@ public final class SummaryText {
                             side(row.simulated()),
                             row.verdict()));
         }
-        live.notDone().forEach(why -> lines.add("not done  " + why));
+        live.notDone().forEach(why -> lines.add("skipped  " + why));
         lines.add("");
     }
 
@@ -212,7 +212,7 @@ public final class SummaryText {
                 .mapToLong(Report.Exclusion::outages)
                 .sum();
         if (outages > 0) {
-            lines.add("        not counted: %s that pg_rto does not apply to; the report says why"
+            lines.add("        excluded: %s that pg_rto does not apply to; see the report for the reasons"
                     .formatted(Words.counted(outages, "outage")));
         }
     }

@@ -28,7 +28,7 @@ final class Verdict {
         sentences.addAll(promises(tally));
         if (settings.pgRpoBytes() == 0 && settings.leastNodes() == 2) {
             sentences.add(
-                    "With pg_rpo 0 and two instances, writes wait for as long as either is away: it takes three to keep pg_rto.");
+                    "With pg_rpo 0 and two instances, writes block while either instance is down; meeting pg_rto requires three instances.");
         }
         return String.join(" ", sentences);
     }
@@ -43,7 +43,7 @@ final class Verdict {
             var gravest = rows.stream()
                     .max((a, b) -> Outcome.of(kind(a)).compareTo(Outcome.of(kind(b))))
                     .orElseThrow();
-            return "%s: in %s of %s an invariant did not hold, first in seed %d: %s."
+            return "%s: an invariant was violated in %s of %s, first in seed %d: %s."
                     .formatted(
                             capitals(outcome),
                             Words.count(tally.violated()),
@@ -59,18 +59,18 @@ final class Verdict {
                     .formatted(
                             capitals(outcome),
                             trials,
-                            missed.map(figure -> "%s is %s, and should be %s"
+                            missed.map(figure -> "%s is %s, but the target is %s"
                                             .formatted(figure.name(), figure.measured(), figure.target()))
                                     .orElse("see the figures"));
         }
-        return tally.trials() == 0 ? "Nothing was run." : passed(tally, trials);
+        return tally.trials() == 0 ? "No trials were run." : passed(tally, trials);
     }
 
     private static String passed(Tally tally, String trials) {
         var bugs = tally.exemptedTrials(Exemption.Kind.KNOWN_BUG);
         var limits = tally.exemptedTrials(Exemption.Kind.DESIGN_LIMIT);
         return bugs + limits == 0
-                ? "Everything held in %s: no invariant was violated.".formatted(trials)
+                ? "No invariant was violated in %s.".formatted(trials)
                 : "No invariant was violated in %s except under exemptions: known bugs in %s, limits of the design in %s."
                         .formatted(trials, Words.counted(bugs, "trial"), Words.counted(limits, "trial"));
     }
@@ -91,8 +91,8 @@ final class Verdict {
         }
         if (rto.count() == 0) {
             return rpo.allLosses() == 0
-                    ? List.of("No outage was in scope, so nothing is known of RTO and RPO.")
-                    : List.of("No outage was in scope, so nothing is known of RTO.", loss(rpo));
+                    ? List.of("No outage was in scope, so RTO and RPO were not measured.")
+                    : List.of("No outage was in scope, so RTO was not measured.", loss(rpo));
         }
         return List.of(
                 "With these settings RTO p99 is %s, worst %s; pg_rto %s %s."
@@ -121,7 +121,7 @@ final class Verdict {
 
     private static String margin(long left, boolean isTime) {
         var amount = isTime ? Words.millis(Math.abs(left)) : Words.bytes(Math.abs(left));
-        return left >= 0 ? "holds with a margin of " + amount : "is missed by " + amount;
+        return left >= 0 ? "is met with a margin of " + amount : "is missed by " + amount;
     }
 
     /** On planted bugs. */
@@ -131,8 +131,8 @@ final class Verdict {
                 .map(Report.MutantRow::name)
                 .toList();
         return survivors.isEmpty()
-                ? "All %d planted bugs were caught.".formatted(mutants.size())
-                : "%s: %d of %d planted bugs were not caught: %s."
+                ? "All %d injected bugs were caught.".formatted(mutants.size())
+                : "%s: %d of %d injected bugs were not caught: %s."
                         .formatted(
                                 capitals(Outcome.MUTANT_SURVIVED),
                                 survivors.size(),
@@ -143,7 +143,7 @@ final class Verdict {
     /** On two runs of the same seeds. */
     static String ofDeterminism(Report.Determinism determinism) {
         return determinism.mismatches() == 0
-                ? "%s gave the same histories in two JVMs.".formatted(Words.counted(determinism.seeds(), "seed"))
+                ? "%s gave identical traces in two JVMs.".formatted(Words.counted(determinism.seeds(), "seed"))
                 : "%s: %s of %s differ in another JVM, first seed %s."
                         .formatted(
                                 capitals(Outcome.NOT_DETERMINISTIC),

@@ -67,7 +67,7 @@ final class WorstSeeds {
     }
 
     private static String outage(Outage outage) {
-        return "no write for %s after %s: detect %s, fence or lease %s, promote %s, route %s"
+        return "write outage of %s after %s: detect %s, fence or lease %s, promote %s, route %s"
                 .formatted(
                         Words.millis(OutageSample.millis(outage.total())),
                         outage.cause(),

@@ -54,7 +54,7 @@ public final class CorpusRun {
             outcome = outcome.and(Outcome.of(violation.invariant().kind()));
             console.say("%s: invariant %d, %s: %s"
                     .formatted(
-                            plan.name().orElse("a plan without a name"),
+                            plan.name().orElse("unnamed plan"),
                             violation.invariant().number(),
                             violation.invariant().sentence(),
                             violation.what()));

@@ -99,7 +99,7 @@ public final class LiveRun {
         var seed = plan.seed().orElse(1);
         var obstacle = Feasibility.obstacle(plan.plan());
         if (obstacle.isPresent()) {
-            console.warn("%s cannot be done to real processes: %s".formatted(name, obstacle.get()));
+            console.warn("%s is not supported with --live: %s".formatted(name, obstacle.get()));
             return Outcome.USAGE;
         }
         return run(
@@ -117,8 +117,7 @@ public final class LiveRun {
             return Outcome.USAGE;
         }
         if (!Account.isRoot()) {
-            console.warn(
-                    "--live makes network namespaces, which takes root: sudo ./matriarch simulate " + mode.words());
+            console.warn("--live requires root to create network namespaces: sudo matriarch simulate " + mode.words());
             return Outcome.USAGE;
         }
         began = time.ticker().nanos();
@@ -136,7 +135,7 @@ public final class LiveRun {
             if (!whole || tally.violated() > 0) {
                 console.say("the logs are kept in " + lab.keepLogs());
             }
-            failure = whole ? "" : "the cluster did not come right, so no other trial could begin";
+            failure = whole ? "" : "the cluster did not recover, so the remaining trials were skipped";
         } catch (InterruptedException stopped) {
             interrupted = true;
         } catch (InstallationFailure broken) {
@@ -166,7 +165,7 @@ public final class LiveRun {
         if (done == 0) {
             return;
         }
-        tell("the same plans are simulated, each %d times".formatted(SIMULATED));
+        tell("simulating the same plans, %d times each".formatted(SIMULATED));
         try (var runner = laboratory.runners().get()) {
             for (var plan : plans.subList(0, done)) {
                 for (var seed = 1; seed <= SIMULATED; seed++) {
@@ -219,7 +218,7 @@ public final class LiveRun {
             Files.writeString(Path.of(name + ".json"), PlanFile.write(plan));
             Files.write(Path.of(name + ".story"), story.tell(result));
         } catch (IOException full) {
-            console.warn("its story cannot be written: " + full.getMessage());
+            console.warn("cannot write the trace: " + full.getMessage());
         }
     }
 

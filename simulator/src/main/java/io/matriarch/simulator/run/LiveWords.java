@@ -22,13 +22,16 @@ final class LiveWords {
         var parts = new ArrayList<String>();
         parts.add(result.plan().faults().stream().map(LiveWords::fault).collect(Collectors.joining(", ")));
         var longest = result.outages().stream().map(Outage::total).max(Comparator.naturalOrder());
-        parts.add(longest.map(total -> "no write for " + millis(total)).orElse("no outage"));
+        parts.add(longest.map(total -> "write outage " + millis(total)).orElse("no outage"));
         var lost = result.losses().stream().mapToInt(Loss::writes).sum();
         if (lost > 0) {
             parts.add("%d writes lost".formatted(lost));
         }
-        parts.add(live.isWhole() ? "whole %s after healing".formatted(millis(result.cameRightIn())) : "NOT WHOLE");
-        live.notDone().forEach(why -> parts.add("not done: " + why));
+        parts.add(
+                live.isWhole()
+                        ? "recovered %s after the last fault".formatted(millis(result.cameRightIn()))
+                        : "NOT RECOVERED");
+        live.notDone().forEach(why -> parts.add("skipped: " + why));
         result.violations()
                 .forEach(violation -> parts.add(
                         "VIOLATED %d: %s".formatted(violation.invariant().number(), violation.what())));

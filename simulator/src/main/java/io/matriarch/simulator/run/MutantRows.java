@@ -14,9 +14,9 @@ public final class MutantRows {
     public static MutantRow of(MutantResult result) {
         return switch (result.outcome()) {
             case MutantOutcome.Caught caught -> row(result, true, true, caught.seeds(), by(caught));
-            case MutantOutcome.Survived(var seeds) -> row(result, false, true, seeds, "nobody noticed");
+            case MutantOutcome.Survived(var seeds) -> row(result, false, true, seeds, "no invariant was violated");
             case MutantOutcome.NotExercised(var seeds) ->
-                row(result, false, false, seeds, "every trial went as it does without it");
+                row(result, false, false, seeds, "the bug had no effect on any trial");
             case MutantOutcome.Broken(var why) -> row(result, false, false, 0, "could not be run: " + why);
         };
     }

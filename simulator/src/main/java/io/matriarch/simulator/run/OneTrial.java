@@ -91,7 +91,7 @@ public final class OneTrial {
                     .map(Violation::invariant)
                     .max(Comparator.comparing(invariant -> outcome(invariant)));
             if (gravest.isEmpty()) {
-                console.say("seed %d breaks no invariant: there is nothing to make smaller".formatted(seed));
+                console.say("seed %d violates no invariant; there is nothing to shrink".formatted(seed));
                 return Outcome.PASSED.exitCode();
             }
             var shrinker = new Shrinker(
@@ -105,7 +105,7 @@ public final class OneTrial {
                                     Words.counted(smaller.faults().size(), "fault"),
                                     smaller.nodes())));
             var smallest = shrinker.shrink(plan).orElse(plan);
-            console.warn("%s broke invariant %d, %s, with %s; so does this plan, after %s:"
+            console.warn("%s violated invariant %d, %s, with %s; so does this plan, found after %s:"
                     .formatted(
                             "seed " + seed,
                             gravest.get().number(),
@@ -135,7 +135,7 @@ public final class OneTrial {
         if (setup.out().isPresent()) {
             var file = setup.out().get().resolve("seed-%d.json".formatted(seed));
             Files.writeString(file, json);
-            console.warn("its story: matriarch simulate --plan " + file);
+            console.warn("to print its trace: matriarch simulate --plan " + file);
         }
     }
 

@@ -20,7 +20,7 @@ public final class ReportFiles {
     public static void prepare(Path directory) throws IOException {
         Files.createDirectories(directory);
         if (!Files.isWritable(directory)) {
-            throw new IOException("it may not be written to");
+            throw new IOException("the directory is not writable");
         }
     }
 

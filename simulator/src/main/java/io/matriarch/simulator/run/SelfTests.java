@@ -47,7 +47,7 @@ public final class SelfTests {
                     "--mutants", new Seeds(1, 1), false, laboratory.wall().nanos() - began);
             return tell(Conclusion.ofMutants(facts, setup.settings(), rows));
         } catch (InterruptedException stopped) {
-            console.warn("matriarch: stopped before all mutants were through");
+            console.warn("matriarch: stopped before all mutants were run");
             return INTERRUPTED;
         }
     }
@@ -100,7 +100,7 @@ public final class SelfTests {
                     .ifPresentOrElse(
                             difference -> difference.lines().forEach(console::say),
                             () -> console.say(
-                                    "run once more, the two histories are the same: chance made the difference"));
+                                    "a second comparison gave identical traces: the difference is intermittent"));
         }
         console.say("");
     }

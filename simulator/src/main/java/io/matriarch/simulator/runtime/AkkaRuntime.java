@@ -140,7 +140,7 @@ public final class AkkaRuntime implements AutoCloseable {
         }
         if (++happened > MOST_IN_A_SECOND) {
             happened = 0;
-            throw new EndlessException("more than %d things happen within a second".formatted(MOST_IN_A_SECOND));
+            throw new EndlessException("more than %d events within one virtual second".formatted(MOST_IN_A_SECOND));
         }
     }
 

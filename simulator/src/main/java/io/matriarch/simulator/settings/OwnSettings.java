@@ -32,17 +32,17 @@ public record OwnSettings(TrialSettings trial, Optional<Profile> profile) {
                 "network              one way p50 %s, p99 %s"
                         .formatted(Seconds.write(network.p50()), Seconds.write(network.p99())),
                 "calibration          " + trial.calibration().name(),
-                "a trial              %s, faults until %s"
+                "trial length         %s, faults until %s"
                         .formatted(Seconds.write(trial.length()), Seconds.write(trial.faultsUntil())),
-                "from pg_rto follow:",
+                "derived from pg_rto:",
                 "  lease ttl          %s, renewed every %s, margin %s"
                         .formatted(
                                 Seconds.write(timings.lease().ttl()),
                                 Seconds.write(timings.lease().renewEvery()),
                                 Seconds.write(timings.lease().margin())),
-                "  silence            %s until an agent counts as unreachable, %s until a standby counts as cut off"
+                "  unreachable after  %s without a report from an agent, %s without a message on a standby"
                         .formatted(Seconds.write(timings.silence()), Seconds.write(timings.standbySilence())),
-                "  patience           promotion %s, demotion %s, restart in place %s"
+                "  timeouts           promotion %s, demotion %s, restart in place %s"
                         .formatted(
                                 Seconds.write(timings.promotion()),
                                 Seconds.write(timings.demotion()),

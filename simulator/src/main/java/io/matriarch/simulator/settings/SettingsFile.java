@@ -60,8 +60,7 @@ public final class SettingsFile {
      */
     public static SettingsReading load(Path file, TrialSettings defaults, Function<Path, Calibration> calibrations) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            return new Invalid(List.of(
-                    new ConfigError(file.toString(), "", 0, "", "there is no such file, or it may not be read")));
+            return new Invalid(List.of(new ConfigError(file.toString(), "", 0, "", "file not found or not readable")));
         }
         try {
             var options = ConfigParseOptions.defaults().setAllowMissing(false);
@@ -89,6 +88,6 @@ public final class SettingsFile {
     private static Invalid unreadable(String file, ConfigException e) {
         var line = e.origin() == null ? 0 : Math.max(0, e.origin().lineNumber());
         var message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-        return new Invalid(List.of(new ConfigError(file, "", line, "", "cannot be read: " + message)));
+        return new Invalid(List.of(new ConfigError(file, "", line, "", "cannot parse the file: " + message)));
     }
 }

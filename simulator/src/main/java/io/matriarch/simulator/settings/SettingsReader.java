@@ -63,7 +63,7 @@ final class SettingsReader {
                         key,
                         Math.max(0, value.origin().lineNumber()),
                         isGroup ? String.valueOf(value.unwrapped()) : "",
-                        isGroup ? "an object of settings" : "there is no such setting" + NearMiss.question(key, KEYS)));
+                        isGroup ? "expected an object of settings" : "unknown setting" + NearMiss.question(key, KEYS)));
             }
         });
     }
@@ -71,8 +71,10 @@ final class SettingsReader {
     /** Empty when something is wrong that no default can stand in for. */
     Optional<OwnSettings> read(TrialSettings defaults, Function<Path, Calibration> calibrations) {
         var rto = seconds("pg_rto", defaults.bounds().rto());
-        var rpo = whole("pg_rpo", 0, Long.MAX_VALUE, defaults.bounds().rpoBytes(), "a number of bytes, 0 or more");
-        var nodesRule = "instances of a cluster, from %d to %d".formatted(FaultPlan.LEAST_NODES, FaultPlan.MOST_NODES);
+        var rpo = whole(
+                "pg_rpo", 0, Long.MAX_VALUE, defaults.bounds().rpoBytes(), "expected a number of bytes, 0 or more");
+        var nodesRule =
+                "expected a number of instances, from %d to %d".formatted(FaultPlan.LEAST_NODES, FaultPlan.MOST_NODES);
         var least = whole("nodes.least", FaultPlan.LEAST_NODES, FaultPlan.MOST_NODES, defaults.leastNodes(), nodesRule);
         var most = whole(
                 "nodes.most",
@@ -81,7 +83,7 @@ final class SettingsReader {
                 Math.max(least, defaults.mostNodes()),
                 nodesRule);
         if (least > most) {
-            refuse("nodes.most", "at least nodes.least, which is " + least);
+            refuse("nodes.most", "must be at least nodes.least, which is " + least);
         }
         var calibration = network(setting(
                 "calibration",
@@ -120,12 +122,13 @@ final class SettingsReader {
     }
 
     private boolean flag(String key, boolean byDefault) {
-        return setting(key, byDefault, "true or false", (config, path) -> Optional.of(config.getBoolean(path)));
+        return setting(
+                key, byDefault, "expected true or false", (config, path) -> Optional.of(config.getBoolean(path)));
     }
 
     private Duration seconds(String key, Duration byDefault) {
         var least = Timings.SHORTEST_RTO.toSeconds();
-        var rule = "the bound on an outage in whole seconds, from %d to %d".formatted(least, LONGEST_RTO_SECONDS);
+        var rule = "expected the maximum outage in whole seconds, from %d to %d".formatted(least, LONGEST_RTO_SECONDS);
         return Duration.ofSeconds(whole(key, least, LONGEST_RTO_SECONDS, byDefault.toSeconds(), rule));
     }
 
@@ -136,14 +139,14 @@ final class SettingsReader {
         var p50 = delay("network.p50", calibration.network().p50());
         var p99 = delay("network.p99", calibration.network().p99());
         if (p99.compareTo(p50) < 0) {
-            refuse(has("network.p99") ? "network.p99" : "network.p50", "p99 has to be at least p50: give both");
+            refuse(has("network.p99") ? "network.p99" : "network.p50", "p99 must be at least p50; set both");
             return calibration;
         }
-        return calibration.withNetwork(calibration.name() + ", with a network of its own", new Delay(p50, p99));
+        return calibration.withNetwork(calibration.name() + ", with custom network latency", new Delay(p50, p99));
     }
 
     private Duration delay(String key, Duration byDefault) {
-        var rule = "a duration such as 0.2ms, more than 0 and at most 10s";
+        var rule = "expected a duration such as 0.2ms, above 0 and at most 10s";
         return setting(key, byDefault, rule, (config, path) -> {
             var delay = config.getDuration(path);
             return delay.isPositive() && delay.compareTo(LONGEST_DELAY) <= 0
@@ -171,7 +174,7 @@ final class SettingsReader {
         try {
             return read.apply(given, key);
         } catch (ConfigException.WrongType notText) {
-            refuse(key, "a text");
+            refuse(key, "expected a string");
         } catch (IllegalArgumentException wrong) {
             refuse(key, String.valueOf(wrong.getMessage()));
         }

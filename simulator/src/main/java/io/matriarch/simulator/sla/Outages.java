@@ -44,7 +44,8 @@ public final class Outages {
     public static final long LEAST_MILLIS = 300;
 
     /** Why no bound applies to an outage that begins while a leader may still acknowledge alone, as it does right after it was made. */
-    public static final String NOBODY_ASKED = "no standby had to acknowledge yet, so none may take over";
+    public static final String NOBODY_ASKED =
+            "there was no synchronous standby yet, so none was eligible for promotion";
 
     private static final long LEAST_NANOS = Duration.ofMillis(LEAST_MILLIS).toNanos();
 

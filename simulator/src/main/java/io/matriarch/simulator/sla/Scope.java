@@ -68,17 +68,16 @@ final class Scope {
     /** Why a fault is out of scope even alone. */
     private static Optional<String> exclusion(Trouble trouble) {
         if (trouble.fault() instanceof Fault.OnNodes onNodes && onNodes.target() == Target.ALL) {
-            return Optional.of("every node was hit, so nobody could be promoted");
+            return Optional.of("all hosts were affected, so no replica could be promoted");
         }
         return switch (trouble.fault()) {
             case Fault.EtcdFrozen _, Fault.EtcdQuorumLost _, Fault.EtcdAmbiguous _ ->
-                Optional.of("etcd did not answer");
-            case Fault.CutFromClients _ -> Optional.of("only the way of the clients was cut");
-            case Fault.NetworkLossy _, Fault.NetworkSlow _ -> Optional.of("every way was bad");
+                Optional.of("etcd was unavailable");
+            case Fault.CutFromClients _ -> Optional.of("only the clients' network path was cut");
+            case Fault.NetworkLossy _, Fault.NetworkSlow _ -> Optional.of("the whole network was degraded");
             case Fault.JournalDown _, Fault.JournalSlow _, Fault.JournalAmbiguous _ ->
                 Optional.of("the journal could not be written");
-            case Fault.LoginsBroken _ ->
-                Optional.of("the old leader's host answered, and nothing could be ended there");
+            case Fault.LoginsBroken _ -> Optional.of("the old primary's host was reachable, but could not be fenced");
             case Fault.Pause _ -> Optional.of("the cluster was paused");
             case Fault.ConnectionsExhausted _ -> Optional.of("clients and agents could not connect");
             case Fault.NodeHalfCutOff _,

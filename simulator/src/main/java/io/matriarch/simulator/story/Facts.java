@@ -22,28 +22,29 @@ final class Facts {
                         + String.join(
                                 ", ",
                                 record.former().stream().map(Object::toString).toList());
-        return "the writes of epoch %s are acknowledged by %s%s".formatted(record.epoch(), record.current(), former);
+        return "synchronous standbys in epoch %s: %s%s".formatted(record.epoch(), record.current(), former);
     }
 
     static String writable(Happening.BecameWritable now) {
         return now.timeline().equals(now.parent())
                 ? "accepts writes, on timeline " + now.timeline()
-                : "accepts writes, on timeline %s, which leaves %s at %s"
+                : "accepts writes, on timeline %s, forked from %s at %s"
                         .formatted(now.timeline(), now.parent(), now.forkedAt());
     }
 
     static String gone(Happening.WalDiscarded gone) {
-        return "WAL of timeline %s from %s to %s is gone%s"
+        return "WAL of timeline %s from %s to %s is discarded%s"
                 .formatted(
                         gone.timeline(), gone.from(), gone.to(), gone.quarantined() ? ", and kept in quarantine" : "");
     }
 
     static String replaced(Happening.DataReplaced data) {
-        return "its data is new (%s)%s".formatted(data.how(), data.keptOld() ? ", the old lies beside it" : "");
+        return "data directory replaced (%s)%s".formatted(data.how(), data.keptOld() ? ", the old one is kept" : "");
     }
 
     static String deleted(Happening.LeftoverDeleted leftover) {
-        return "the old data is deleted" + (leftover.replacementStreams() ? "" : " before the new has streamed");
+        return "the old data directory is deleted"
+                + (leftover.replacementStreams() ? "" : " before the new one is streaming");
     }
 
     static String notPersisted(Happening.PersistFailed failed) {
@@ -51,7 +52,7 @@ final class Facts {
                 .formatted(
                         failed.sequenceNumber(),
                         failed.persistenceId(),
-                        failed.committed() ? ", so the writer was told; it is in there all the same" : "");
+                        failed.committed() ? ", according to the response; it was committed anyway" : "");
     }
 
     static String answered(Happening.CommandAnswered answered) {
@@ -68,7 +69,7 @@ final class Facts {
     }
 
     static String over(PlannedFault planned, String on) {
-        return "%s%s is over".formatted(planned.fault().word(), on(on));
+        return "%s%s ends".formatted(planned.fault().word(), on(on));
     }
 
     private static String on(String on) {
@@ -83,7 +84,7 @@ final class Facts {
     }
 
     static String outage(Outage outage) {
-        return "writes get through again after %s (detect %s, fence %s, promote %s, route %s); cause: %s%s"
+        return "writes resume after %s (detect %s, fence %s, promote %s, route %s); cause: %s%s"
                 .formatted(
                         seconds(outage.total()),
                         seconds(outage.detect()),
@@ -91,7 +92,7 @@ final class Facts {
                         seconds(outage.promote()),
                         seconds(outage.route()),
                         outage.cause(),
-                        outage.excluded().map("; not counted: %s"::formatted).orElse(""));
+                        outage.excluded().map("; excluded: %s"::formatted).orElse(""));
     }
 
     static String loss(Loss loss) {

@@ -24,17 +24,18 @@ final class Phrases {
             case ServerWork.StartPrimary _ -> Optional.of("starts PostgreSQL as primary");
             case ServerWork.StartStandby(var leader) ->
                 Optional.of("starts PostgreSQL as a standby of " + leader.instance());
-            case ServerWork.StartAlone _ -> Optional.of("starts PostgreSQL as a standby of nobody");
+            case ServerWork.StartAlone _ -> Optional.of("starts PostgreSQL as a standby without an upstream");
             case ServerWork.Promote _ -> Optional.of("promotes PostgreSQL");
             case ServerWork.Follow(var leader) -> Optional.of("follows " + leader.instance());
-            case ServerWork.Detach _ -> Optional.of("cuts PostgreSQL off from every primary");
+            case ServerWork.Detach _ -> Optional.of("detaches PostgreSQL from its upstream");
             case ServerWork.Count count ->
-                Optional.of("has commits wait for %s in epoch %s".formatted(count.standbys(), count.epoch()));
+                Optional.of(
+                        "sets the synchronous standbys to %s in epoch %s".formatted(count.standbys(), count.epoch()));
             case ServerWork.Stop _ -> Optional.of("stops PostgreSQL");
-            case ServerWork.Clone(var source, var _) -> Optional.of("copies the data of " + source.instance());
-            case ServerWork.Rewind(var leader) -> Optional.of("rewinds its data to fit " + leader.instance());
-            case ServerWork.DeleteData _ -> Optional.of("deletes its data");
-            case ServerWork.TakeRestored _ -> Optional.of("takes the restored data");
+            case ServerWork.Clone(var source, var _) -> Optional.of("takes a base backup of " + source.instance());
+            case ServerWork.Rewind(var leader) -> Optional.of("runs pg_rewind against " + leader.instance());
+            case ServerWork.DeleteData _ -> Optional.of("deletes its data directory");
+            case ServerWork.TakeRestored _ -> Optional.of("switches to the restored data directory");
             case ServerWork.Adopt _,
                     ServerWork.Inspect _,
                     ServerWork.CheckFit _,
@@ -54,68 +55,69 @@ final class Phrases {
             case WorkResult.Counted(var outcome, var barrier) -> ending(work, name, outcome);
             case WorkResult.EndOfWal(var position) ->
                 Optional.of(position.map("its WAL on disk ends at %s"::formatted)
-                        .orElse("where its WAL on disk ends is not known"));
+                        .orElse("the end of its WAL on disk is unknown"));
             case WorkResult.Adopted(var running) ->
-                running ? Optional.of("finds PostgreSQL running and takes it over") : Optional.empty();
+                running ? Optional.of("adopts the running PostgreSQL") : Optional.empty();
             case WorkResult.Inspected _, WorkResult.Fitted _ -> Optional.empty();
         };
     }
 
     private static Optional<String> ending(ServerWork work, String name, Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Done() -> beginning(work).map(_ -> name + " is done");
+            case Outcome.Done() -> beginning(work).map(_ -> name + " completed");
             case Outcome.Failed(var why) -> Optional.of("%s failed: %s".formatted(name, why));
-            case Outcome.TimedOut(var what) -> Optional.of("%s timed out, done or not: %s".formatted(name, what));
+            case Outcome.TimedOut(var what) -> Optional.of("%s timed out, outcome unknown: %s".formatted(name, what));
         };
     }
 
     private static String name(ServerWork work) {
         return switch (work) {
-            case ServerWork.Adopt _ -> "taking PostgreSQL over";
-            case ServerWork.Inspect _ -> "the look at its data";
+            case ServerWork.Adopt _ -> "adopting PostgreSQL";
+            case ServerWork.Inspect _ -> "inspecting the data directory";
             case ServerWork.Initialize _ -> "initdb";
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ -> "the start";
             case ServerWork.Promote _ -> "the promotion";
             case ServerWork.Follow _ -> "following";
-            case ServerWork.Detach _ -> "cutting it off";
-            case ServerWork.Count _ -> "waiting for them";
+            case ServerWork.Detach _ -> "detaching from the upstream";
+            case ServerWork.Count _ -> "setting the synchronous standbys";
             case ServerWork.Stop _ -> "the stop";
-            case ServerWork.Clone _ -> "the copy";
+            case ServerWork.Clone _ -> "the base backup";
             case ServerWork.Rewind _ -> "the rewind";
-            case ServerWork.CheckFit _ -> "comparing histories";
+            case ServerWork.CheckFit _ -> "comparing timelines";
             case ServerWork.FindEndOfWal _ -> "finding the end of WAL";
-            case ServerWork.Converge _ -> "bringing slots and roles up to date";
+            case ServerWork.Converge _ -> "updating slots and roles";
             case ServerWork.Checkpoint _ -> "the checkpoint";
-            case ServerWork.DiscardReplaced _ -> "deleting what was replaced";
-            case ServerWork.DeleteData _ -> "deleting the data";
-            case ServerWork.TakeRestored _ -> "taking the restored data";
-            case ServerWork.Reconfigure _ -> "the change of settings";
+            case ServerWork.DiscardReplaced _ -> "deleting the old data directory";
+            case ServerWork.DeleteData _ -> "deleting the data directory";
+            case ServerWork.TakeRestored _ -> "switching to the restored data directory";
+            case ServerWork.Reconfigure _ -> "the configuration change";
         };
     }
 
     /** What somebody shall be. */
     static String goal(Assignment goal) {
         return switch (goal) {
-            case Assignment.Lead lead -> "lead in epoch " + lead.epoch();
+            case Assignment.Lead lead -> "be primary in epoch " + lead.epoch();
             case Assignment.Follow follow ->
                 "follow %s in epoch %s%s"
                         .formatted(
                                 follow.leader(),
                                 follow.epoch(),
                                 follow.leaderReady() ? "" : ", which is not ready yet");
-            case Assignment.Detach detach -> "pledge epoch " + detach.epoch();
-            case Assignment.Rest rest -> "rest in epoch " + rest.epoch();
+            case Assignment.Detach detach -> "detach and accept epoch " + detach.epoch();
+            case Assignment.Rest rest -> "stay stopped in epoch " + rest.epoch();
         };
     }
 
     /** What a leader asks, or one of the others answers. */
     static String appeal(Appeal appeal, InstanceId who) {
         if (!who.equals(appeal.leader())) {
-            return "promises to take no leader key while %s may lead without etcd".formatted(appeal.leader());
+            return "acknowledges the failsafe request: it will not acquire the leader key while %s is primary without etcd"
+                    .formatted(appeal.leader());
         }
         return appeal.withdrawn()
-                ? "needs no promise any more"
-                : "gets no answer from etcd and asks all others to take no leader key";
+                ? "withdraws its failsafe request"
+                : "cannot reach etcd and sends a failsafe request to all members";
     }
 
     /** What an orchestrator tells an agent; empty for what it says all the time. */
@@ -123,12 +125,12 @@ final class Phrases {
         return switch (message) {
             case ToAgent.Assign(var goal) -> Optional.of("tells %s to %s".formatted(instance, goal(goal)));
             case ToAgent.Perform(var _, var epoch, var work, var _) ->
-                Optional.of("tells %s, in epoch %s, to do: %s"
+                Optional.of("tells %s, in epoch %s, to run the task: %s"
                         .formatted(
                                 instance,
                                 epoch,
                                 work.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
-            case ToAgent.Retire _ -> Optional.of("tells the agent of %s to end".formatted(instance));
+            case ToAgent.Retire _ -> Optional.of("tells the agent of %s to exit".formatted(instance));
             case ToAgent.Hello _,
                     ToAgent.Configure _,
                     ToAgent.RequestReport _,
@@ -140,10 +142,10 @@ final class Phrases {
 
     static String fence(FenceOutcome outcome) {
         return switch (outcome) {
-            case FenceOutcome.Fenced() -> "is fenced: no process of PostgreSQL does anything any more";
+            case FenceOutcome.Fenced() -> "is fenced: all PostgreSQL processes are stopped";
             case FenceOutcome.Failed(var why) -> "could not be fenced: " + why;
-            case FenceOutcome.Unreachable(var why) -> "could not be reached to be fenced: " + why;
-            case FenceOutcome.TimedOut() -> "was to be fenced, and nobody knows whether it is: no answer in time";
+            case FenceOutcome.Unreachable(var why) -> "could not be fenced, host unreachable: " + why;
+            case FenceOutcome.TimedOut() -> "fencing timed out, outcome unknown";
         };
     }
 

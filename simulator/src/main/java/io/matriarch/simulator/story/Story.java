@@ -69,18 +69,18 @@ public final class Story implements History.Listener {
             case Happening.WriteFailed write -> writes.missed(at, write.why());
             case Happening.WriteUnknown write -> writes.missed(at, write.why());
             case Happening.Routed(var leader) ->
-                say(at, Writes.WHO, "find " + leader.map(InstanceId::value).orElse("nobody to write to"));
+                say(at, Writes.WHO, "find " + leader.map(InstanceId::value).orElse("no writable primary"));
             case Happening.BecameWritable now -> say(at, now.instance(), Facts.writable(now));
-            case Happening.CeasedToBeWritable(var who, var why) -> say(at, who, "accepts writes no more: " + why);
-            case Happening.ServerEnded(var who, var why) -> say(at, who, "PostgreSQL has ended: " + why);
+            case Happening.CeasedToBeWritable(var who, var why) -> say(at, who, "stops accepting writes: " + why);
+            case Happening.ServerEnded(var who, var why) -> say(at, who, "PostgreSQL exited: " + why);
             case Happening.StreamingBegan(var who, var upstream, var _) -> say(at, who, "streams from " + upstream);
-            case Happening.StreamingEnded(var who, var why) -> say(at, who, "streams no more: " + why);
+            case Happening.StreamingEnded(var who, var why) -> say(at, who, "stops streaming: " + why);
             case Happening.WalDiscarded gone -> say(at, gone.instance(), Facts.gone(gone));
             case Happening.ForksMixed(var who, var upstream, var timeline) ->
-                say(at, who, "asks %s for WAL of another timeline %s than its own".formatted(upstream, timeline));
+                say(at, who, "requests WAL from %s on timeline %s, which is not its own".formatted(upstream, timeline));
             case Happening.DataReplaced data -> say(at, data.instance(), Facts.replaced(data));
             case Happening.LeftoverDeleted leftover -> say(at, leftover.instance(), Facts.deleted(leftover));
-            case Happening.WalKept(var who, var slots) -> say(at, who, "keeps WAL for " + String.join(", ", slots));
+            case Happening.WalKept(var who, var slots) -> say(at, who, "retains WAL for " + String.join(", ", slots));
             case Happening.WorkBegun(var who, var work, var _) ->
                 Phrases.beginning(work).ifPresent(text -> say(at, who, text));
             case Happening.WorkEnded(var who, var work, var result) ->
@@ -92,33 +92,37 @@ public final class Story implements History.Listener {
                 say(
                         at,
                         who,
-                        "lets PostgreSQL accept writes for %d ms longer than it was given".formatted(by.toMillis()));
+                        "lets PostgreSQL accept writes for %d ms past its write deadline".formatted(by.toMillis()));
             case Happening.WritesUnguarded(var who) ->
-                say(at, who, "is about to accept writes, and no deadman guards it");
+                say(at, who, "is about to accept writes without a watchdog process");
             case Happening.AgentRestless(var who, var steps) ->
-                say(at, who, "the agent finds something to do %d times in a second".formatted(steps));
-            case Happening.KillOrdered(var who, var by) -> say(at, who, "PostgreSQL is killed by " + by);
+                say(at, who, "the agent is busy-looping: %d steps in one second".formatted(steps));
+            case Happening.KillOrdered(var who, var by) ->
+                say(at, who, "PostgreSQL is killed by " + (by.equals("deadman") ? "the watchdog process" : by));
             case Happening.AgentStarted(var who) -> say(at, who, "the agent starts");
-            case Happening.AgentEnded(var who, var why) -> say(at, who, "the agent has ended: " + why);
-            case Happening.DeadmanKilled(var who) -> say(at, who, "the deadman is gone");
-            case Happening.DeadmanReplaced(var who) -> say(at, who, "there is a deadman again");
+            case Happening.AgentEnded(var who, var why) -> say(at, who, "the agent exited: " + why);
+            case Happening.DeadmanKilled(var who) -> say(at, who, "the watchdog process is killed");
+            case Happening.DeadmanReplaced(var who) -> say(at, who, "the watchdog process is restarted");
             case Happening.KeyTaken(var who, var epoch, var _) ->
                 say(at, ETCD, "%s holds the leader key, epoch %s".formatted(who, epoch));
             case Happening.KeyGone(var who, var why, var _) ->
-                say(at, ETCD, "%s holds the leader key no more: %s".formatted(who, why));
+                say(at, ETCD, "%s no longer holds the leader key: %s".formatted(who, why));
             case Happening.EpochRecorded(var epoch, var by, var _) ->
                 say(at, ETCD, "epoch %s is recorded by %s".formatted(epoch, by));
             case Happening.ChangeOverlooked(var written, var changed) ->
-                say(at, ETCD, "%s is written by one who would not see another %s".formatted(written, changed));
+                say(
+                        at,
+                        ETCD,
+                        "%s is written without a check for a concurrent change of %s".formatted(written, changed));
             case Happening.StandbysRecorded(var record, var _) -> say(at, ETCD, Facts.recorded(record));
-            case Happening.OrchestratorStarted(var who) -> say(at, who, "hosts the cluster");
-            case Happening.OrchestratorEnded(var who, var why) -> say(at, who, "has ended: " + why);
-            case Happening.JournalRead(var who) -> say(at, who, "reads the journal, and has heard nothing yet");
+            case Happening.OrchestratorStarted(var who) -> say(at, who, "starts managing the cluster");
+            case Happening.OrchestratorEnded(var who, var why) -> say(at, who, "exited: " + why);
+            case Happening.JournalRead(var who) -> say(at, who, "replays the journal; no agent has reported yet");
             case Happening.EventPersisted persisted -> event(at, persisted);
             case Happening.PersistFailed failed -> say(at, JOURNAL, Facts.notPersisted(failed));
             case Happening.Told(var who, var instance, var message) -> told(at, who, instance, message);
             case Happening.Heard(var who, var report) -> heard(at, who, report);
-            case Happening.FenceBegun(var who, var instance) -> say(at, who, "sets about fencing " + instance);
+            case Happening.FenceBegun(var who, var instance) -> say(at, who, "starts fencing " + instance);
             case Happening.FenceEnded(var who, var instance, var outcome) ->
                 say(at, who, instance + " " + Phrases.fence(outcome));
             case Happening.BoundsDeclared(var bounds) ->
@@ -127,13 +131,14 @@ public final class Story implements History.Listener {
                         OPERATOR,
                         "declares pg_rto %d s, pg_rpo %d bytes"
                                 .formatted(bounds.rto().toSeconds(), bounds.rpoBytes()));
-            case Happening.CommandGiven(var command) -> say(at, OPERATOR, "asks for: " + Phrases.asked(command));
+            case Happening.CommandGiven(var command) -> say(at, OPERATOR, "requests: " + Phrases.asked(command));
             case Happening.CommandAnswered answered -> say(at, OPERATOR, Facts.answered(answered));
-            case Happening.Built() -> say(at, TRIAL, "the cluster is whole");
+            case Happening.Built() -> say(at, TRIAL, "the cluster is healthy");
             case Happening.FaultBegan(var fault, var on) -> mark(at, Mark.FAULT, FAULT, Facts.began(fault, on));
             case Happening.FaultEnded(var fault, var _) when fault.lasts().isZero() -> {}
             case Happening.FaultEnded(var fault, var on) -> mark(at, Mark.FAULT, FAULT, Facts.over(fault, on));
-            case Happening.Healed() -> mark(at, Mark.FAULT, TRIAL, "no fault is left; now all has to come right");
+            case Happening.Healed() ->
+                mark(at, Mark.FAULT, TRIAL, "all faults have ended; the cluster must now recover");
             case Happening.TrialEnded() -> say(at, TRIAL, "ends");
         }
     }
@@ -178,7 +183,7 @@ public final class Story implements History.Listener {
 
     private void pledge(long at, InstanceId who, Epoch accepted) {
         if (!accepted.equals(pledged.put(who, accepted)) && !accepted.equals(Epoch.NONE)) {
-            say(at, who, "has pledged itself to epoch " + accepted);
+            say(at, who, "has persisted epoch " + accepted);
         }
     }
 
@@ -204,7 +209,7 @@ public final class Story implements History.Listener {
         report.obstacle().ifPresent(obstacle -> {
             var now = new Obstacle(obstacle, at);
             if (!now.repeats(obstacles.put(report.instance(), now))) {
-                say(at, who, "hears from %s: %s".formatted(report.instance(), obstacle));
+                say(at, who, "report from %s: %s".formatted(report.instance(), obstacle));
             }
         });
     }

@@ -79,7 +79,7 @@ final class Writes {
     /** Tells what was so far. */
     void end() {
         if (acknowledged.count > 0) {
-            var more = strays == 0 ? "" : String.format(Locale.ROOT, "; tries in vain between them: %,d", strays);
+            var more = strays == 0 ? "" : String.format(Locale.ROOT, "; failed attempts between them: %,d", strays);
             lines.accept(acknowledged.line("acknowledged by " + server, more));
         }
         if (missed.count > 0) {

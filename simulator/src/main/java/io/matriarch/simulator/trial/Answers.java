@@ -27,7 +27,7 @@ final class Answers {
                                 .filter(persisted -> persisted.sequenceNumber() == told.sequence())
                                 .noneMatch(persisted -> persisted.event().equals(told.event())))
                         .findFirst()
-                        .map(told -> "%s was answered with an event that the journal has elsewhere: %s"
+                        .map(told -> "%s was answered with an event that differs from the journal: %s"
                                 .formatted(command, told));
             case CommandAnswer.Refused(var refusal) ->
                 // That somebody is there already is a slip of whoever asks.
@@ -39,8 +39,8 @@ final class Answers {
                                                 && told.code().equals(refusal.code())
                                                 && told.reason().equals(refusal.sentence()))
                         ? Optional.empty()
-                        : Optional.of(
-                                "%s was refused, and the journal does not say so: %s".formatted(command, refusal));
+                        : Optional.of("%s was refused, but the refusal is not in the journal: %s"
+                                .formatted(command, refusal));
         };
     }
 
@@ -57,7 +57,7 @@ final class Answers {
                         .filter(lag -> lag >= leastBytes && lag <= mostBytes)
                         .isEmpty())
                 .findFirst()
-                .map(row -> "%s lacks from %d to %d bytes of WAL, and is listed so: %s"
+                .map(row -> "%s lags by %d to %d bytes of WAL, but is listed as: %s"
                         .formatted(standby, leastBytes, mostBytes, row));
     }
 }

@@ -144,7 +144,7 @@ final class Farewell {
         person.runUntil(BEHIND, () -> false);
         var listed = person.looks();
         return listed == null
-                ? Optional.of("nobody says how things are")
+                ? Optional.of("the cluster status is unavailable")
                 : Answers.complaint(listed, standby.instance(), least, lacks(standby));
     }
 
@@ -199,7 +199,7 @@ final class Farewell {
     private Optional<String> leads(Duration patience, Node next) {
         return person.within(
                 patience,
-                "%s leads".formatted(next.instance()),
+                "%s is primary".formatted(next.instance()),
                 () -> next.postgres().isWritable() && world.isWhole() && person.isAtRest());
     }
 
@@ -224,7 +224,7 @@ final class Farewell {
                         "%s was removed".formatted(id),
                         () -> person.journal().anyMatch(event -> event instanceof InstanceRemoved)))
                 .or(() -> isLeft(standby)
-                        ? Optional.of("%s is removed, and was not left as it was to be".formatted(id))
+                        ? Optional.of("%s was removed, but its host is not in the expected state".formatted(id))
                         : Optional.empty())
                 .or(() -> agentsHaveEnded(List.of(standby)))
                 .or(() -> nobodyKeepsWalFor(standby))
@@ -240,7 +240,7 @@ final class Farewell {
     private Optional<String> agentsHaveEnded(Collection<Node> nodes) {
         return person.within(
                 ANSWER,
-                "the agents of who was removed have ended",
+                "the agents of the removed instances have exited",
                 () -> nodes.stream().allMatch(node -> node.agent().isEmpty()));
     }
 
@@ -248,7 +248,7 @@ final class Farewell {
     private Optional<String> nobodyKeepsWalFor(Node gone) {
         return person.within(
                 ANSWER,
-                "nobody has a replication slot for %s any more".formatted(gone.instance()),
+                "no instance has a replication slot for %s".formatted(gone.instance()),
                 () -> world.all().stream()
                         .noneMatch(node -> node != gone
                                 && node.postgres()
@@ -258,7 +258,7 @@ final class Farewell {
 
     private Optional<String> writesGetThrough() {
         var before = acknowledged;
-        return person.within(ANSWER, "a write got through", () -> acknowledged > before);
+        return person.within(ANSWER, "a write succeeded", () -> acknowledged > before);
     }
 
     /** In quorum mode a failover would wait for whoever is counted. */
@@ -307,7 +307,7 @@ final class Farewell {
                 .or(() -> person.accepted(new ClusterCommand.RemoveCluster(true)))
                 .or(() -> isGone(STOP, world.all()))
                 .or(() -> person.accepted(apply(world.inherited())))
-                .or(() -> person.within(COPY, "another cluster of that name was built", world::isWhole));
+                .or(() -> person.within(COPY, "a new cluster with the same name was created", world::isWhole));
     }
 
     private ClusterCommand guarded(boolean on) {
@@ -336,7 +336,7 @@ final class Farewell {
                 .or(() -> nodes.stream()
                         .filter(this::isLeft)
                         .findFirst()
-                        .map(node -> "the cluster is removed, and %s was not left as it was to be"
+                        .map(node -> "the cluster was removed, but %s is not in the expected state"
                                 .formatted(node.instance())))
                 .or(() -> agentsHaveEnded(nodes));
     }

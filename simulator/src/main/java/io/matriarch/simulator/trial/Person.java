@@ -65,7 +65,10 @@ final class Person {
 
     /** What is wrong when it does not come to rest. */
     Optional<String> settles() {
-        return within(PATIENCE, "all stream, and nothing is under way", () -> world.isWhole() && isAtRest());
+        return within(
+                PATIENCE,
+                "all replicas are streaming and no operation is in progress",
+                () -> world.isWhole() && isAtRest());
     }
 
     ClusterSettings declared() {
@@ -118,7 +121,7 @@ final class Person {
     Optional<String> within(Duration patience, String what, BooleanSupplier isSo) {
         return runUntil(patience, isSo)
                 ? Optional.empty()
-                : Optional.of("%d s have not been enough until %s".formatted(patience.toSeconds(), what));
+                : Optional.of("timed out after %d s waiting until %s".formatted(patience.toSeconds(), what));
     }
 
     boolean runUntil(Duration patience, BooleanSupplier isSo) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public record Seeds(long first, long last) {
 
-    public static final String RULE = "seeds are a range such as 1..1000, or one seed such as 17";
+    public static final String RULE = "expected a range such as 1..1000, or one seed such as 17";
 
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})(?:\\.\\.([0-9]{1,18}))?");
 

@@ -81,7 +81,7 @@ final class Slips {
         return answer instanceof CommandAnswer.Refused(var refusal)
                         && refusal.code().equals(slip.why())
                 ? Optional.empty()
-                : Optional.of("%s should be refused (%s), and the answer is %s"
+                : Optional.of("%s should be refused (%s), but the response is %s"
                         .formatted(slip.command(), slip.why(), answer));
     }
 

@@ -120,7 +120,7 @@ public final class Trial implements TrialRunner {
                 live();
             } catch (EndlessException endless) {
                 violations.add(new Violation(
-                        Invariant.NO_FLAPPING, runtime.time().nowNanos(), "it never ends: " + endless.getMessage()));
+                        Invariant.NO_FLAPPING, runtime.time().nowNanos(), "livelock: " + endless.getMessage()));
             }
             return new TrialResult(
                     seed,
@@ -172,7 +172,7 @@ public final class Trial implements TrialRunner {
                 violations.add(new Violation(
                         Invariant.CONVERGES_AFTER_HEALING,
                         runtime.time().nowNanos(),
-                        "the cluster was not built in " + Duration.ofNanos(limit)));
+                        "the cluster was not created within " + Duration.ofNanos(limit)));
                 return;
             }
             history.note(new Happening.Built());
@@ -199,7 +199,7 @@ public final class Trial implements TrialRunner {
             new WrittenDeclaration(settings.bounds(), world.spec)
                     .complaint()
                     .ifPresent(what -> violations.add(new Violation(
-                            Invariant.LOSS_WITHIN_RPO, runtime.time().nowNanos(), "of an inventory " + what)));
+                            Invariant.LOSS_WITHIN_RPO, runtime.time().nowNanos(), "inventory check: " + what)));
         }
 
         /** Until somebody has said that it is accepted, as whoever declares a cluster does. */
@@ -283,7 +283,7 @@ public final class Trial implements TrialRunner {
                         .ifPresent(what -> violations.add(new Violation(
                                 Invariant.NO_OPERATION_STUCK,
                                 runtime.time().nowNanos(),
-                                "after the trial, with nothing in the way, " + what)));
+                                "after the trial, with no fault active, " + what)));
             }
         }
 

@@ -39,14 +39,14 @@ public record TrialSettings(
     public TrialSettings {
         Require.that(
                 leastNodes >= FaultPlan.LEAST_NODES && mostNodes >= leastNodes && mostNodes <= FaultPlan.MOST_NODES,
-                "a cluster has from %s to %s instances, not from %s to %s",
+                "a cluster must have %s to %s instances, not %s to %s",
                 FaultPlan.LEAST_NODES,
                 FaultPlan.MOST_NODES,
                 leastNodes,
                 mostNodes);
         Require.that(
                 faultsUntil.isPositive() && length.compareTo(faultsUntil) > 0,
-                "faults until %s leave nothing of a trial of %s",
+                "faults must end (%s) before the end of the trial (%s)",
                 faultsUntil,
                 length);
     }

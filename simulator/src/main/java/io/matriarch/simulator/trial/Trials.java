@@ -48,7 +48,7 @@ public final class Trials {
             History.Precision precision,
             Ticker wall,
             Ticker processor) {
-        Require.that(jobs >= 1, "%s threads run no trials", jobs);
+        Require.that(jobs >= 1, "the number of jobs must be at least 1, not %s", jobs);
         this.settings = settings;
         this.plans = plans;
         this.runners = runners;

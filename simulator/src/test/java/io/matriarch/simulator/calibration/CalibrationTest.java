@@ -59,7 +59,7 @@ class CalibrationTest {
 
         assertThatThrownBy(() -> CalibrationFile.parse("{"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no calibration");
+                .hasMessageContaining("invalid calibration file");
     }
 
     private static CalibrationFile example() {

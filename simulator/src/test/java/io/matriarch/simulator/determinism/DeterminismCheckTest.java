@@ -26,7 +26,7 @@ class DeterminismCheckTest {
                 OtherMain.runner("ours"), OtherMain.SETTINGS, OtherMain.PLAN, 3, List.of("happenings", "3"));
         assertThat(difference.orElseThrow().lines())
                 .containsExactly(
-                        "the last in common  0 ns Built[]",
+                        "last common event   0 ns Built[]",
                         "here, number 2      0 ns OrchestratorStarted[orchestrator=ours]",
                         "there, number 2     0 ns OrchestratorStarted[orchestrator=theirs]");
     }
@@ -36,7 +36,7 @@ class DeterminismCheckTest {
         assertThatThrownBy(() -> new DeterminismCheck(new JvmProcess(OtherMain.class, List.of("same")))
                         .run(OtherMain.trials("same"), new Seeds(1, 5), List.of("nonsense"), (_, _) -> {}))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("ended with 1")
+                .hasMessageContaining("exited with code 1")
                 .hasMessageContaining("neither digests nor happenings");
     }
 

@@ -39,7 +39,7 @@ class FaultKindTest {
     void aFaultOutOfItsRangeIsNone() {
         assertThatThrownBy(() -> new Fault.ClockRate(Target.LEADER, 3))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("rate 3.0 is not from 0.5 to 2");
+                .hasMessage("rate 3.0 must be from 0.5 to 2");
         assertThatThrownBy(() -> new Fault.NetworkLossy(Double.NaN)).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -106,31 +106,31 @@ class PlanFileTest {
                         }
                         """))
                 .containsExactlyInAnyOrder(
-                        "x.json: sed: '1': there is no such field; did you mean seed?",
-                        "x.json: settings.ttl: '3': there is no such field",
-                        "x.json: nodes: '20': how many instances the cluster has, from 2 to 9",
-                        "x.json: faults[0].fault: 'host-crushed': the word of a fault; did you mean host-crashed?",
-                        "x.json: faults[1].target: 'boss': whom it hits: leader, candidate, standby, all",
-                        "x.json: faults[2]: 'clock-rate': rate 7.0 is not from 0.5 to 2",
-                        "x.json: faults[3].target: 'leader': there is no such field",
-                        "x.json: faults[3].at: '-1s': a duration such as 12.345s, 200ms or PT12.345S",
-                        "x.json: faults[3].lasts: 'PT2H': from 0s to 3600s",
-                        "x.json: faults[4].lasts: '1s': nothing: switchover is over at once",
-                        "x.json: faults[5].at: a duration such as 12.345s, 200ms or PT12.345S",
-                        "x.json: faults[5].lasts: a duration such as 12.345s, 200ms or PT12.345S",
-                        "x.json: faults[5].outgoing: 'yes': true or false",
-                        "x.json: faults[6].upon: 'lunch': what it waits for: decided, pledged, handed-over, writes-ended,"
-                                + " key-gone, key-taken, promoted, completed, abandoned, streaming",
-                        "x.json: faults[7].after: a duration such as 12.345s, 200ms or PT12.345S",
-                        "x.json: faults[8].after: '1s': nothing without upon: after what?",
-                        "x.json: faults[9]: '7': an object with at, fault, and what the fault is made of",
-                        "x.json: profile: 'swarn': there is no such profile; did you mean swarm?; the profiles are "
-                                + "single-fault, pair, cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade,"
-                                + " quorum-moments, quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster, postgres, node,"
-                                + " network, etcd, orchestrator, operator, and each fault's word",
-                        "x.json: seed: '1.5': a whole number",
-                        "x.json: settings.pg_rto: '30': a duration such as 12.345s, 200ms or PT12.345S",
-                        "x.json: settings.pg_rpo: '-1': a whole number, 0 or more");
+                        "x.json: sed: '1': unknown field; did you mean seed?",
+                        "x.json: settings.ttl: '3': unknown field",
+                        "x.json: nodes: '20': expected the number of instances, from 2 to 9",
+                        "x.json: faults[0].fault: 'host-crushed': unknown fault; did you mean host-crashed?",
+                        "x.json: faults[1].target: 'boss': expected one of the targets leader, candidate, standby, all",
+                        "x.json: faults[2]: 'clock-rate': rate 7.0 must be from 0.5 to 2",
+                        "x.json: faults[3].target: 'leader': unknown field",
+                        "x.json: faults[3].at: '-1s': expected a duration such as 12.345s, 200ms or PT12.345S",
+                        "x.json: faults[3].lasts: 'PT2H': must be from 0s to 3600s",
+                        "x.json: faults[4].lasts: '1s': must be omitted: switchover is instantaneous",
+                        "x.json: faults[5].at: expected a duration such as 12.345s, 200ms or PT12.345S",
+                        "x.json: faults[5].lasts: expected a duration such as 12.345s, 200ms or PT12.345S",
+                        "x.json: faults[5].outgoing: 'yes': expected true or false",
+                        "x.json: faults[6].upon: 'lunch': expected one of the triggers decided, pledged, handed-over,"
+                                + " writes-ended, key-gone, key-taken, promoted, completed, abandoned, streaming",
+                        "x.json: faults[7].after: expected a duration such as 12.345s, 200ms or PT12.345S",
+                        "x.json: faults[8].after: '1s': after requires upon",
+                        "x.json: faults[9]: '7': expected an object with at, fault and the fault's parameters",
+                        "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
+                                + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
+                                + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
+                                + " postgres, node, network, etcd, orchestrator, operator, or the name of a fault",
+                        "x.json: seed: '1.5': expected an integer",
+                        "x.json: settings.pg_rto: '30': expected a duration such as 12.345s, 200ms or PT12.345S",
+                        "x.json: settings.pg_rpo: '-1': expected an integer, 0 or more");
     }
 
     @Test
@@ -141,7 +141,7 @@ class PlanFileTest {
                 .asString()
                 .contains("Duplicate");
         assertThat(refusals("")).isNotEmpty();
-        assertThat(refusals("[]")).containsExactly("x.json: '[]': an object with nodes and faults");
+        assertThat(refusals("[]")).containsExactly("x.json: '[]': expected an object with nodes and faults");
     }
 
     @Test
@@ -165,6 +165,7 @@ class PlanFileTest {
         assertThat(refusals("""
                         {"nodes": 3, "faults": [{"at": "1s", "fault": "cluster-promoted"}]}
                         """))
-                .containsExactly("x.json: standby_cluster: 'false': true, for cluster-promoted needs it");
+                .containsExactly(
+                        "x.json: standby_cluster: 'false': must be true, because cluster-promoted requires it");
     }
 }

@@ -26,7 +26,7 @@ final class FeasibilityTest {
     @Test
     void refusesAProfileOfWhichNothingCanBeDone() {
         assertThatThrownBy(() -> Feasibility.possible(Profile.named("power-lost")))
-                .hasMessageStartingWith("power-lost cannot be done to real processes: ");
+                .hasMessageStartingWith("power-lost is not supported with --live: ");
     }
 
     @Test
@@ -35,6 +35,6 @@ final class FeasibilityTest {
                 .isPresent();
         assertThat(Feasibility.obstacle(new FaultPlan(3, List.of()))).isEmpty();
         assertThatThrownBy(() -> Feasibility.possible(Profile.named("standby-cluster")))
-                .hasMessageContaining("no server outside");
+                .hasMessageContaining("no external upstream");
     }
 }

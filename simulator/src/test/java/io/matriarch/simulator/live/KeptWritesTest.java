@@ -55,7 +55,7 @@ final class KeptWritesTest {
                 .extracting(Violation::invariant, Violation::what)
                 .containsExactly(
                         Invariant.LOSS_WITHIN_RPO,
-                        "1 acknowledged writes are lost, 100 bytes, the first of them 2 by pg-live-1 on timeline 1; 0 bytes may be");
+                        "1 acknowledged writes (100 bytes) were lost, starting with write 2 on pg-live-1, timeline 1; the limit is 0 bytes");
     }
 
     @Test
@@ -94,7 +94,7 @@ final class KeptWritesTest {
         assertThat(violations)
                 .singleElement()
                 .satisfies(violation ->
-                        assertThat(violation.what()).isEqualTo("writes that were refused are in the database: [2]"));
+                        assertThat(violation.what()).isEqualTo("rejected writes are present in the database: [2]"));
     }
 
     private KeptWrites judge(long rpoBytes, Set<Long> found, Happening... happenings) {

@@ -22,9 +22,10 @@ class ConclusionTest {
         var report = report();
         assertThat(report.exitCode()).isZero();
         assertThat(report.verdict())
-                .isEqualTo("Everything held in 1 trial of profile single-fault: no invariant was violated. "
-                        + "With these settings RTO p99 is 9.33 s, worst 9.33 s; pg_rto 30 s holds with a margin of 20.7 s. "
-                        + "RPO p99 is 0 B, worst 0 B; pg_rpo 1 MiB holds with a margin of 1 MiB.");
+                .isEqualTo(
+                        "No invariant was violated in 1 trial of profile single-fault. With these settings RTO p99 is 9.33"
+                                + " s, worst 9.33 s; pg_rto 30 s is met with a margin of 20.7 s. RPO p99 is 0 B, worst 0 B; pg_rpo 1"
+                                + " MiB is met with a margin of 1 MiB.");
     }
 
     @Test
@@ -38,7 +39,7 @@ class ConclusionTest {
         var report = report();
         assertThat(report.exitCode()).isEqualTo(1);
         assertThat(report.verdict())
-                .startsWith("SAFETY VIOLATED: in 4 of 4 trials")
+                .startsWith("SAFETY VIOLATED: an invariant was violated in 4 of 4 trials")
                 .contains("first in seed 7");
         assertThat(report.worst().getFirst().seed()).isEqualTo(7);
         assertThat(report.worst().getFirst().command())
@@ -116,7 +117,7 @@ class ConclusionTest {
         var report =
                 Conclusion.ofMutants(MadeUpTrials.facts("mutants", 0), MadeUpTrials.SETTINGS, List.of(caught, idle));
         assertThat(report.exitCode()).isEqualTo(5);
-        assertThat(report.verdict()).isEqualTo("A MUTANT SURVIVED: 1 of 2 planted bugs were not caught: no-cooldown.");
+        assertThat(report.verdict()).isEqualTo("A MUTANT SURVIVED: 1 of 2 injected bugs were not caught: no-cooldown.");
     }
 
     @Test

@@ -31,14 +31,14 @@ class LossAndFailoversAreShownTest {
                 .contains(
                         "known bugs in 0 trials, limits of the design in 1 trial",
                         "worst 1.5 MiB; pg_rpo 1 MiB is exceeded by 512 KiB")
-                .doesNotContain("holds", "Everything held");
+                .doesNotContain("is met with", "No invariant was violated in 1 trial of profile swarm.");
         assertThat(report.exemptions().designLimits())
                 .containsExactly(new Report.ExemptionRow(6, "written between two checks", 1, 1, 3 << 19));
         assertThat(SummaryText.of(report))
                 .anyMatch(line -> line.startsWith("EXEMPT  RPO, worst: 1.5 MiB"))
-                .anyMatch(line -> line.matches("RPO .*1.5 MiB   lost something: 1 time"));
+                .anyMatch(line -> line.matches("RPO .*1.5 MiB   with data loss: 1 time"));
         assertThat(ReportPage.write(report))
-                .contains("Distribution of RPO", "the worst 1.5 MiB", "6: written between two checks");
+                .contains("Distribution of RPO", "maximum 1.5 MiB", "6: written between two checks");
     }
 
     @Test

@@ -21,8 +21,8 @@ class SummaryTextTest {
     @Test
     void endsWithTheVerdict() {
         assertThat(lines().getLast())
-                .startsWith("PASS Everything held in 200 trials")
-                .contains("pg_rto 30 s holds");
+                .startsWith("PASS No invariant was violated in 200 trials")
+                .contains("pg_rto 30 s is met");
     }
 
     @Test
@@ -50,7 +50,7 @@ class SummaryTextTest {
                 List.of(),
                 List.of(MadeUpTrials.outage("etcd-frozen", 9, 9, 9, 9, Optional.of("etcd had no quorum"))),
                 List.of()));
-        assertThat(lines()).anyMatch(line -> line.contains("not counted: "));
+        assertThat(lines()).anyMatch(line -> line.contains("excluded: "));
     }
 
     @Test

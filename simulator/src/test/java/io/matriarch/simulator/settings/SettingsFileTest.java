@@ -86,11 +86,11 @@ class SettingsFileTest {
                 nodes                3 to 5
                 network              one way p50 0.0002s, p99 0.002s
                 calibration          guessed
-                a trial              120s, faults until 60s
-                from pg_rto follow:
+                trial length         120s, faults until 60s
+                derived from pg_rto:
                   lease ttl          3s, renewed every 0.3s, margin 0.6s
-                  silence            1s until an agent counts as unreachable, 1s until a standby counts as cut off
-                  patience           promotion 3s, demotion 6s, restart in place 5s""");
+                  unreachable after  1s without a report from an agent, 1s without a message on a standby
+                  timeouts           promotion 3s, demotion 6s, restart in place 5s""");
     }
 
     @Test
@@ -105,31 +105,32 @@ class SettingsFileTest {
                 profile = "swarn"
                 """))
                 .containsExactly(
-                        "own.conf:1: pg_rto: '8': the bound on an outage in whole seconds, from 9 to 3600",
-                        "own.conf:2: pg_rpo: 'lots': a number of bytes, 0 or more",
-                        "own.conf:3: pg_rot: there is no such setting; did you mean pg_rto?",
-                        "own.conf:4: nodes.most: '3': at least nodes.least, which is 4",
-                        "own.conf:4: nodes.mots: there is no such setting; did you mean nodes.most?",
-                        "own.conf:5: network: 'fast': an object of settings",
+                        "own.conf:1: pg_rto: '8': expected the maximum outage in whole seconds, from 9 to 3600",
+                        "own.conf:2: pg_rpo: 'lots': expected a number of bytes, 0 or more",
+                        "own.conf:3: pg_rot: unknown setting; did you mean pg_rto?",
+                        "own.conf:4: nodes.most: '3': must be at least nodes.least, which is 4",
+                        "own.conf:4: nodes.mots: unknown setting; did you mean nodes.most?",
+                        "own.conf:5: network: 'fast': expected an object of settings",
                         "own.conf:6: calibration: 'bad.json': no calibration",
-                        "own.conf:7: profile: 'swarn': there is no such profile; did you mean swarm?; the profiles"
-                                + " are single-fault, pair, cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments, quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster, postgres, node, network, etcd,"
-                                + " orchestrator, operator, and each fault's word");
+                        "own.conf:7: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
+                                + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
+                                + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
+                                + " postgres, node, network, etcd, orchestrator, operator, or the name of a fault");
     }
 
     @Test
     void refusesDelaysThatCannotBe() {
         assertThat(errors("network { p50 = 5ms, p99 = 1ms }"))
-                .containsExactly("own.conf:1: network.p99: '1ms': p99 has to be at least p50: give both");
+                .containsExactly("own.conf:1: network.p99: '1ms': p99 must be at least p50; set both");
         assertThat(errors("network { p50 = 0s, p99 = soon }"))
                 .containsExactly(
-                        "own.conf:1: network.p50: '0s': a duration such as 0.2ms, more than 0 and at most 10s",
-                        "own.conf:1: network.p99: 'soon': a duration such as 0.2ms, more than 0 and at most 10s");
+                        "own.conf:1: network.p50: '0s': expected a duration such as 0.2ms, above 0 and at most 10s",
+                        "own.conf:1: network.p99: 'soon': expected a duration such as 0.2ms, above 0 and at most 10s");
     }
 
     @Test
     void refusesWhatIsNoHocon() {
-        assertThat(errors("nodes {")).singleElement().asString().startsWith("own.conf:1: cannot be read: ");
+        assertThat(errors("nodes {")).singleElement().asString().startsWith("own.conf:1: cannot parse the file: ");
         assertThat(SettingsFile.load(directory.resolve("none.conf"), DEFAULTS, SettingsFileTest::calibration))
                 .isInstanceOf(Invalid.class);
     }

@@ -50,25 +50,24 @@ class StoryTest {
     void tellsAFailoverFromTheFaultToTheFirstWriteAfterwards() {
         failover(story);
         assertThat(String.join("\n", story.tell(result()))).isEqualTo("""
-                   10.0000   trial           the cluster is whole
+                   10.0000   trial           the cluster is healthy
                    12.0000 * fault           host-crashed (target=leader) on pg-sim-1, for 20s
-                   12.0000   pg-sim-1        accepts writes no more: the host is gone
+                   12.0000   pg-sim-1        stops accepting writes: the host is gone
                    12.0000   clients         1,204 writes acknowledged by pg-sim-1 within 1.203 s
                    12.0000 ~ clients         the last write before an outage
                    20.0000   clients         2 writes not acknowledged within 6.000 s: nobody answers (2)
                    21.0000 > journal         17: failover from pg-sim-1 to pg-sim-2 started, epoch 2: the lease has run out
                                               evidence: no report from the agent of pg-sim-1 for 9000 ms
                                               chosen pg-sim-2: has the most WAL (received 0/300, 16 B behind)
-                   21.0010   orchestrator-1  tells pg-sim-2 to lead in epoch 2
-                   21.0020   pg-sim-2        has pledged itself to epoch 2
+                   21.0010   orchestrator-1  tells pg-sim-2 to be primary in epoch 2
+                   21.0020   pg-sim-2        has persisted epoch 2
                    21.0030   etcd            pg-sim-2 holds the leader key, epoch 2
                    21.0040   pg-sim-2        promotes PostgreSQL
-                   21.0900   pg-sim-2        accepts writes, on timeline 2, which leaves 1 at 0/300
-                   21.0910   pg-sim-2        the promotion is done
+                   21.0900   pg-sim-2        accepts writes, on timeline 2, forked from 1 at 0/300
+                   21.0910   pg-sim-2        the promotion completed
                    21.1000   clients         find pg-sim-2
                    21.1500   clients         1 write acknowledged by pg-sim-2
-                   21.1500 ~ clients         writes get through again after 9.150 s (detect 9.000 s, fence 0.003 s, \
-                promote 0.087 s, route 0.060 s); cause: host-crashed
+                   21.1500 ~ clients         writes resume after 9.150 s (detect 9.000 s, fence 0.003 s, promote 0.087 s, route 0.060 s); cause: host-crashed
                    21.1500 ~ clients         1 acknowledged write is lost, 16 bytes of WAL; cause: host-crashed
                    21.1500 ! VIOLATED        invariant 6: acknowledged bytes lost <= pg_rpo
                                               write 1203 at 0/310 is in no history that goes on
@@ -94,7 +93,7 @@ class StoryTest {
         story.on(seconds(7), new Happening.WriteAcknowledged(52, PG1, FIRST, new Lsn(52), 0));
         assertThat(story.tell(result()))
                 .startsWith(
-                        "    5.0000   clients         51 writes acknowledged by pg-sim-1 within 5.000 s; tries in vain between them: 5",
+                        "    5.0000   clients         51 writes acknowledged by pg-sim-1 within 5.000 s; failed attempts between them: 5",
                         "    6.0000   clients         1 write not acknowledged: nobody answers (1)",
                         "    7.0000   clients         1 write acknowledged by pg-sim-1");
     }

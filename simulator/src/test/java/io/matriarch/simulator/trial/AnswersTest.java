@@ -36,7 +36,7 @@ class AnswersTest {
     @Test
     void noticesAnEventUnderAnotherNumber() {
         assertThat(acceptedAs(7)).isEmpty();
-        assertThat(acceptedAs(6)).get().asString().contains("an event that the journal has elsewhere");
+        assertThat(acceptedAs(6)).get().asString().contains("an event that differs from the journal");
     }
 
     private static Optional<String> acceptedAs(long sequence) {
@@ -52,7 +52,7 @@ class AnswersTest {
         assertThat(refusedAs(refusal.sentence(), refusal.code()))
                 .get()
                 .asString()
-                .contains("the journal does not say so");
+                .contains("the refusal is not in the journal");
     }
 
     private static Optional<String> refusedAs(String code, String reason) {
@@ -65,7 +65,7 @@ class AnswersTest {
     @Test
     void noticesAStandbyThatIsListedAsBehindByMoreOrLessThanItIs() {
         assertThat(listedWith(150)).isEmpty();
-        assertThat(listedWith(0)).get().asString().contains("lacks from 100 to 200 bytes");
+        assertThat(listedWith(0)).get().asString().contains("lags by 100 to 200 bytes");
         assertThat(listedWith(300)).isPresent();
     }
 

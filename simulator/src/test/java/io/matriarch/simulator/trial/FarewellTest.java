@@ -93,7 +93,7 @@ class FarewellTest {
         assertThat(new Farewell(runtime, world, true).complaint())
                 .get()
                 .asString()
-                .contains("the agents of who was removed have ended");
+                .contains("the agents of the removed instances have exited");
     }
 
     @Test

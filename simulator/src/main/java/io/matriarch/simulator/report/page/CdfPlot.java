@@ -37,8 +37,7 @@ final class CdfPlot {
                         distribution,
                         axis,
                         boundMs,
-                        new Labels(
-                                "RTO", "pg_rto", "time without writes (log scale)", "share of outages", Words::millis))
+                        new Labels("RTO", "pg_rto", "write outage (log scale)", "share of outages", Words::millis))
                 .draw(page, axis.times());
     }
 
@@ -51,7 +50,7 @@ final class CdfPlot {
                         new Labels(
                                 "RPO",
                                 "pg_rpo",
-                                "acknowledged WAL lost (log scale, nothing at the left edge)",
+                                "acknowledged WAL lost (log scale, zero at the left edge)",
                                 "share of outages",
                                 Words::bytes))
                 .draw(page, axis.sizes());
@@ -98,7 +97,7 @@ final class CdfPlot {
     }
 
     private String description() {
-        return "Of %s, half took or lost at most %s, 99 %% at most %s, the worst %s. Allowed by %s: %s."
+        return "Across %s: median %s, 99th percentile %s, maximum %s. Limit set by %s: %s."
                 .formatted(
                         Words.counted(distribution.count(), "outage"),
                         said(distribution.p50()),

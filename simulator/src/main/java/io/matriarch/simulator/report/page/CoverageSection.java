@@ -4,6 +4,7 @@ import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -13,6 +14,19 @@ final class CoverageSection {
     private static final List<String> GROUPS =
             List.of("fault", "event", "evidence", "verdict", "wait", "refusal", "work", "fence");
 
+    /** How the page shows branches whose key in report.json uses an internal name. */
+    private static final Map<String, String> OTHER_NAMES = Map.of(
+            "deadman replaced",
+            "watchdog process restarted",
+            "killed by deadman",
+            "killed by the watchdog process",
+            "canary acknowledged",
+            "heartbeat write acknowledged",
+            "appeal without etcd",
+            "failsafe request",
+            "consent to an appeal",
+            "failsafe acknowledgement");
+
     private CoverageSection() {}
 
     static void write(Markup page, Report.Coverage coverage) {
@@ -20,7 +34,7 @@ final class CoverageSection {
             return;
         }
         page.open("section").leaf("h2", "Coverage");
-        page.leaf("p", "What was never exercised has not been tested by this run.");
+        page.leaf("p", "Items that were never exercised are not tested by this run.");
         var taken = coverage.taken().stream()
                 .collect(Collectors.groupingBy(row -> group(row.branch()), TreeMap::new, Collectors.toList()));
         var never = coverage.never().stream()
@@ -67,19 +81,19 @@ final class CoverageSection {
     }
 
     private static String name(String group, String branch) {
-        return group.equals("other") ? branch : branch.substring(group.length() + 1);
+        return group.equals("other") ? OTHER_NAMES.getOrDefault(branch, branch) : branch.substring(group.length() + 1);
     }
 
     private static String title(String group) {
         return switch (group) {
             case "fault" -> "Faults";
             case "event" -> "Events in the journal";
-            case "evidence" -> "Evidence decided upon";
-            case "verdict" -> "Verdicts on candidates";
-            case "wait" -> "Reasons to wait";
-            case "refusal" -> "Reasons to refuse";
-            case "work" -> "Work of agents";
-            case "fence" -> "Fences over SSH";
+            case "evidence" -> "Evidence used in decisions";
+            case "verdict" -> "Candidate verdicts";
+            case "wait" -> "Reasons for deferring a failover";
+            case "refusal" -> "Reasons for refusing a failover";
+            case "work" -> "Agent tasks";
+            case "fence" -> "Fencing over SSH";
             default -> "Other";
         };
     }

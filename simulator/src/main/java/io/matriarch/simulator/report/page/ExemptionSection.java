@@ -13,12 +13,12 @@ final class ExemptionSection {
         write(
                 page,
                 "Known bugs",
-                "An invariant did not hold because of a bug that is known and not fixed. These trials pass.",
+                "An invariant was violated because of a known, unfixed bug. These trials count as passed.",
                 exemptions.knownBugs());
         write(
                 page,
                 "Limits of the design",
-                "An invariant did not hold, or could not be checked, in a case that the design does not cover. These trials pass.",
+                "An invariant was violated, or could not be checked, in a case that the design does not cover. These trials count as passed.",
                 exemptions.designLimits());
     }
 
@@ -28,7 +28,7 @@ final class ExemptionSection {
             page.leaf("p", "No trial needed such an exemption.").close();
             return;
         }
-        Tables.open(page, title + ", by invariant", "invariant and reason", "times", "trials", "greatest loss");
+        Tables.open(page, title + ", by invariant", "invariant and reason", "times", "trials", "maximum loss");
         for (var row : rows) {
             page.open("tr")
                     .leaf("th", "%d: %s".formatted(row.invariant(), row.reason()), "scope", "row", "class", "wide");

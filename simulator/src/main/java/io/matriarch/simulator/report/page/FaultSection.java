@@ -50,7 +50,7 @@ final class FaultSection {
                 "violations",
                 "outages",
                 "trials",
-                "not counted");
+                "excluded");
         for (var row : rows) {
             page.open("tr", "class", row.violations() > 0 ? "bad" : "fine");
             page.leaf("th", row.fault(), "scope", "row");

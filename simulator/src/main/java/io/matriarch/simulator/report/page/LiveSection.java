@@ -12,7 +12,7 @@ final class LiveSection {
         page.open("section").leaf("h2", "On real servers and in the simulator");
         page.leaf(
                 "p",
-                "The longest time without a write in each trial, by the faults of its plan; the simulator ran the same plans.");
+                "The longest write outage of each trial, grouped by the faults of its plan. The simulator ran the same plans.");
         Tables.open(
                 page,
                 "Real and simulated outages",
@@ -33,7 +33,7 @@ final class LiveSection {
         }
         Tables.close(page);
         for (var why : live.notDone()) {
-            page.leaf("p", "Not done: " + why);
+            page.leaf("p", "Skipped: " + why);
         }
         page.close();
     }

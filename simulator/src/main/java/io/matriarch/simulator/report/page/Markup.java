@@ -49,7 +49,7 @@ final class Markup {
 
     /** A style sheet or a script of our own, neither of which has anything to escape in it. */
     Markup source(String tag, String source) {
-        Require.that(source.indexOf('<') < 0 && source.indexOf('&') < 0, "a %s of ours has '<' or '&' in it", tag);
+        Require.that(source.indexOf('<') < 0 && source.indexOf('&') < 0, "an embedded %s contains '<' or '&'", tag);
         start(tag);
         out.append(">\n").append(source).append("</").append(tag).append(">\n");
         return this;

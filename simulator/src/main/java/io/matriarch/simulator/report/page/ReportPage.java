@@ -82,7 +82,7 @@ public final class ReportPage {
     }
 
     private static String passed(Report report) {
-        return report.run().interrupted() ? " Stopped early, nothing wrong until then" : " Passed";
+        return report.run().interrupted() ? " Stopped early, no violation so far" : " Passed";
     }
 
     private static void tiles(Markup page, Report report) {
@@ -99,14 +99,14 @@ public final class ReportPage {
                     page,
                     "RTO worst",
                     Words.millis(rto.max()),
-                    "allowed " + Words.millis(report.settings().pgRtoMs()));
+                    "limit " + Words.millis(report.settings().pgRtoMs()));
         }
         if (rpo.count() > 0) {
             tile(
                     page,
                     "RPO worst",
                     Words.bytes(rpo.max()),
-                    "allowed " + Words.bytes(report.settings().pgRpoBytes()));
+                    "limit " + Words.bytes(report.settings().pgRpoBytes()));
         }
         tile(
                 page,
@@ -136,11 +136,11 @@ public final class ReportPage {
         if (report.figures().isEmpty()) {
             return;
         }
-        page.open("section").leaf("h2", "Figures to beat");
-        page.open("div", "class", "scroll", "role", "region", "tabindex", "0", "aria-label", "Figures to beat");
-        page.open("table", "class", "figures").leaf("caption", "What this run is measured by");
+        page.open("section").leaf("h2", "Targets");
+        page.open("div", "class", "scroll", "role", "region", "tabindex", "0", "aria-label", "Targets");
+        page.open("table", "class", "figures").leaf("caption", "Results of this run against its targets");
         page.open("thead").open("tr");
-        for (var head : new String[] {"", "figure", "measured", "should be"}) {
+        for (var head : new String[] {"", "figure", "measured", "target"}) {
             page.leaf("th", head, "scope", "col");
         }
         page.close().close().open("tbody");
@@ -174,14 +174,14 @@ public final class ReportPage {
     }
 
     private static void plots(Markup page, Report report) {
-        page.open("section").leaf("h2", "How long, and how much");
+        page.open("section").leaf("h2", "Outage and data loss");
         page.open("div", "class", "plots");
         if (report.rto().total().count() > 0) {
             figure(page, "RTO: how long clients could not write", report.rto().total(), true, report);
         }
         figure(
                 page,
-                "RPO: what clients lost of what had been acknowledged, exemptions included",
+                "RPO: acknowledged WAL that was lost, including exemptions",
                 report.rpo().allPerOutage(),
                 false,
                 report);
@@ -214,16 +214,16 @@ public final class ReportPage {
 
     private static void mutants(Markup page, Report report) {
         page.open("section").leaf("h2", "Mutants");
-        page.leaf("p", "Known bugs, planted one at a time: a simulator that does not notice them proves nothing.");
+        page.leaf("p", "Known bugs are injected one at a time, to check that the invariants catch them.");
         if (report.mutants().isEmpty()) {
             page.open("p")
-                    .text("None was planted in this run. They have a report of their own: ")
+                    .text("This run injected no bugs. For that report, run: ")
                     .leaf("code", "matriarch simulate --mutants --out DIR")
                     .close();
             page.close();
             return;
         }
-        Tables.open(page, "Planted bugs", "bug", "", "seeds it took", "noticed by");
+        Tables.open(page, "Injected bugs", "bug", "", "seeds needed", "caught by");
         for (var mutant : report.mutants()) {
             var caught = mutant.caught() && mutant.exercised();
             page.open("tr", "class", caught ? "fine" : "bad");
@@ -231,11 +231,7 @@ public final class ReportPage {
                     .leaf("strong", mutant.name())
                     .leaf("div", mutant.bug(), "class", "aside")
                     .close();
-            page.leaf(
-                    "td",
-                    caught ? "✓ caught" : mutant.exercised() ? "✗ survived" : "✗ changed nothing",
-                    "class",
-                    "status");
+            page.leaf("td", caught ? "✓ caught" : mutant.exercised() ? "✗ survived" : "✗ no effect", "class", "status");
             Tables.numbers(page, Words.count(mutant.seeds()));
             page.leaf("td", mutant.by(), "class", "wide");
             page.close();

@@ -13,7 +13,7 @@ final class SeedSection {
         if (rows.isEmpty()) {
             return;
         }
-        page.open("section").leaf("h2", "What did not hold").open("ul", "class", "cards");
+        page.open("section").leaf("h2", "Violations").open("ul", "class", "cards");
         for (var row : rows) {
             page.open("li", "class", "bad");
             page.leaf("h3", "Invariant %d: %s".formatted(row.invariant(), row.sentence()));
@@ -46,7 +46,7 @@ final class SeedSection {
         page.open("section").leaf("h2", "Worst seeds");
         page.leaf(
                 "p",
-                "The same seed on the same commit gives the same trial on any machine. The command tells its whole story.");
+                "A seed gives the same trial on any machine, for the same commit. The command prints its full trace.");
         page.open("ol", "class", "cards");
         for (var seed : seeds) {
             page.open("li").leaf("h3", "Seed " + seed.seed());
@@ -69,17 +69,18 @@ final class SeedSection {
     }
 
     static void exclusions(Markup page, List<Report.Exclusion> exclusions) {
-        page.open("section").leaf("h2", "What is not counted");
+        page.open("section").leaf("h2", "Excluded outages");
         page.leaf(
                 "p",
-                "The bound on outages is a promise for one fault at a time, with a quorum of etcd and a standby that may "
-                        + "lead. Outside of that only safety is promised, and that the cluster comes right by itself: both "
-                        + "are checked in every trial. Outages outside are listed here only; losses are in the RPO figures too.");
+                "pg_rto applies to one fault at a time, with an etcd quorum and a standby that is eligible for"
+                        + " promotion. In other cases only safety and automatic recovery are guaranteed; both are checked in"
+                        + " every trial. Outages in those cases are listed only here; their data loss is also included in the"
+                        + " RPO figures.");
         if (exclusions.isEmpty()) {
-            page.leaf("p", "Nothing was left out.").close();
+            page.leaf("p", "No outage was excluded.").close();
             return;
         }
-        Tables.open(page, "Left out, by reason", "reason", "outages", "longest", "losses", "greatest");
+        Tables.open(page, "Excluded outages, by reason", "reason", "outages", "longest", "losses", "greatest");
         for (var exclusion : exclusions) {
             page.open("tr").leaf("th", exclusion.reason(), "scope", "row", "class", "wide");
             Tables.numbers(

@@ -13,7 +13,7 @@ final class SettingsSection {
         var run = report.run();
         var settings = report.settings();
         page.open("section").leaf("h2", "Run and settings");
-        page.leaf("p", "This run again:");
+        page.leaf("p", "To repeat this run:");
         SeedSection.command(page, run.command());
         page.open("dl", "class", "facts");
         fact(page, "commit", run.commit());
@@ -38,15 +38,15 @@ final class SettingsSection {
                 settings.localClient() ? "2 on the network, 1 on the primary's host" : "2 on the network");
         fact(
                 page,
-                "write rate of each",
+                "write rate per client",
                 settings.writeBytesPerSecond() == 0
-                        ? "5 small transactions a second"
+                        ? "5 small transactions per second"
                         : Words.bytes(settings.writeBytesPerSecond()) + "/s");
         fact(page, "heavy-tailed delays", settings.heavyTails() ? "up to 5 s" : "none");
         fact(page, "instances", settings.leastNodes() + " to " + settings.mostNodes());
         fact(
                 page,
-                "a trial",
+                "trial length",
                 "%s, faults until %s"
                         .formatted(Words.millis(settings.trialMs()), Words.millis(settings.faultsUntilMs())));
         fact(page, "calibration", settings.calibrationName());
@@ -61,7 +61,7 @@ final class SettingsSection {
     }
 
     private static void timings(Markup page, Report.Settings settings) {
-        page.open("details").leaf("summary", "What follows from pg_rto");
+        page.open("details").leaf("summary", "Timeouts derived from pg_rto");
         Tables.open(page, "Times derived from pg_rto", "what", "time");
         settings.timingsMs().forEach((name, millis) -> {
             page.open("tr").leaf("th", name, "scope", "row");
@@ -73,7 +73,7 @@ final class SettingsSection {
     }
 
     private static void calibration(Markup page, Report.Settings settings) {
-        page.open("details").leaf("summary", "How long things take in this world");
+        page.open("details").leaf("summary", "Simulated latencies");
         Tables.open(page, "Calibration: " + settings.calibrationName(), "what", "p50", "p99");
         settings.calibration().forEach((name, delay) -> {
             page.open("tr").leaf("th", name, "scope", "row");

@@ -14,14 +14,14 @@ final class TimeSection {
     private TimeSection() {}
 
     static void write(Markup page, Report.Rto rto) {
-        page.open("section").leaf("h2", "Where the time goes");
+        page.open("section").leaf("h2", "Outage breakdown");
         page.leaf(
                 "p",
-                "An outage begins with the last write that a client saw acknowledged and ends with the first one after it. "
-                        + "Its parts: until the leader is suspected (detect); until somebody may lead, which is the wait "
-                        + "for a lease to run out, a fence, or the leader to come back (fence); until its server accepts "
-                        + "writes (promote); until a client's write is acknowledged (route). Every change of leader and "
-                        + "every restart counts, however short; other pauses from 0.3 s on.");
+                "An outage lasts from the last write acknowledged to a client until the first one after it. Its"
+                        + " phases end when: the primary is suspected of failure (detect); the lease has expired, the old"
+                        + " primary is fenced or it has returned (fence); the new primary accepts writes (promote); a client's"
+                        + " write is acknowledged (route). Every change of primary and every restart counts, however short;"
+                        + " other pauses count from 0.3 s.");
         bars(page, rto);
         parts(page, rto);
         page.close();
@@ -86,20 +86,12 @@ final class TimeSection {
     }
 
     private static void parts(Markup page, Report.Rto rto) {
-        Tables.open(
-                page,
-                "Parts of an outage, each with quantiles of its own",
-                "part",
-                "p50",
-                "p90",
-                "p99",
-                "p99.9",
-                "worst");
+        Tables.open(page, "Quantiles of each outage phase", "part", "p50", "p90", "p99", "p99.9", "worst");
         row(page, "detect", rto.parts().detect());
         row(page, "fence", rto.parts().fence());
         row(page, "promote", rto.parts().promote());
         row(page, "route", rto.parts().route());
-        row(page, "all together", rto.total());
+        row(page, "total", rto.total());
         Tables.close(page);
     }
 

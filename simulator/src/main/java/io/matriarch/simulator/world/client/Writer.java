@@ -216,7 +216,7 @@ final class Writer {
             return;
         }
         if (sentNanos + TIMEOUT_NANOS <= time.nowNanos()) {
-            clients.note(new Happening.WriteUnknown(write, "no answer in time", sentNanos));
+            clients.note(new Happening.WriteUnknown(write, "timed out", sentNanos));
             silences[target]++;
             avoidUntilNanos[target] = time.nowNanos() + Math.min(MOST_AVOID_NANOS, silences[target] * TIMEOUT_NANOS);
             goElsewhere();

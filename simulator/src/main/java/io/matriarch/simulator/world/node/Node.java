@@ -170,7 +170,7 @@ public final class Node {
     public void breakAgents(boolean on) {
         withoutAgents = on;
         if (on) {
-            endAgent("killed, and none can be started");
+            endAgent("killed, and cannot be restarted");
         }
     }
 
@@ -178,7 +178,7 @@ public final class Node {
     public void breakLogins(boolean on, boolean hang) {
         logins = on ? (hang ? Logins.HANG : Logins.FAIL) : Logins.WORK;
         if (on) {
-            endAgent("killed, and nobody can start a process");
+            endAgent("killed, and the host cannot start processes");
         }
     }
 

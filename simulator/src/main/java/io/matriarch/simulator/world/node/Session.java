@@ -69,10 +69,10 @@ final class Session {
         if (way.reaches(node) && !toNode.isHeldUpFor(KEEPALIVE_NANOS) && !toOrchestrator.isHeldUpFor(KEEPALIVE_NANOS)) {
             unanswered = 0;
             if (node.boots() != boot) {
-                broken.accept("the connection broke: it was reset");
+                broken.accept("connection reset");
             }
         } else if (unanswered >= UNANSWERED_KEEPALIVES) {
-            broken.accept("the connection broke: %d keepalives were not answered".formatted(unanswered));
+            broken.accept("connection lost: %d keepalives were not answered".formatted(unanswered));
         } else {
             unanswered++;
         }

@@ -54,7 +54,7 @@ final class VirtualFence implements Dial.Caller {
             return;
         }
         if (!node.hasHome()) {
-            answer(there, new FenceOutcome.Failed("nothing of this instance was found"));
+            answer(there, new FenceOutcome.Failed("no process of this instance was found"));
             return;
         }
         node.endAgent("fenced by " + way.orchestrator());

@@ -63,7 +63,7 @@ final class VirtualLink implements Link, Dial.Caller {
                 return;
             }
             if (listenUntilNanos - way.time().nowNanos() < POLL.toNanos()) {
-                giveUp("nobody listens");
+                giveUp("its socket is not listening");
             } else {
                 way.time().after(POLL, () -> {
                     if (!over) {
@@ -78,7 +78,7 @@ final class VirtualLink implements Link, Dial.Caller {
                 return;
             }
             say(connector.hello());
-            patience = Optional.of(way.time().after(answering, () -> giveUp("it does not answer")));
+            patience = Optional.of(way.time().after(answering, () -> giveUp("it is not responding")));
         }
 
         private void giveUp(String why) {
@@ -231,7 +231,7 @@ final class VirtualLink implements Link, Dial.Caller {
         if (running.get().isFrozen()) {
             var left = Duration.ofNanos(
                     Math.max(POLL.toNanos(), stoppedAgentUntilNanos - way.time().nowNanos()));
-            greet(left, left, _ -> replace(processId, "a signal has stopped it"));
+            greet(left, left, _ -> replace(processId, "it was stopped by a signal"));
             return;
         }
         var starting = START_PATIENCE.minus(node.agentAge());
@@ -269,7 +269,7 @@ final class VirtualLink implements Link, Dial.Caller {
     }
 
     private void endedAtOnce() {
-        there().atOrchestrator(() -> lose(Reach.AGENT_UNREACHABLE, "the agent ended at once"));
+        there().atOrchestrator(() -> lose(Reach.AGENT_UNREACHABLE, "the agent exited immediately"));
     }
 
     /** The end of the script that starts an agent: it waits for the socket. */
@@ -288,7 +288,7 @@ final class VirtualLink implements Link, Dial.Caller {
             greet(
                     START_PATIENCE,
                     START_PATIENCE,
-                    why -> lose(Reach.AGENT_UNREACHABLE, "the agent was started, and " + why));
+                    why -> lose(Reach.AGENT_UNREACHABLE, "the agent was started, but " + why));
         }
     }
 

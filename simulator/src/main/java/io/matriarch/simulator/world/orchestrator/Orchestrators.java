@@ -268,7 +268,7 @@ public final class Orchestrators {
         var unanswered = time.after(
                 PATIENCE,
                 () -> history.note(new Happening.CommandAnswered(
-                        command, false, "no answer in %d s: carried out or not".formatted(PATIENCE.toSeconds()))));
+                        command, false, "timed out after %d s, outcome unknown".formatted(PATIENCE.toSeconds()))));
         shard().ifPresent(shard -> shard.tell(new ClusterActor.Execute(command, once(answer -> {
             if (unanswered.cancel()) {
                 history.note(new Happening.CommandAnswered(

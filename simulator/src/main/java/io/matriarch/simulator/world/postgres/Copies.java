@@ -118,13 +118,15 @@ final class Copies {
                             ended.accept(AgentSide.failed(
                                     leader.instance() + " has a different system identifier: " + theirs));
                         case Fit.Unknown(var why) -> ended.accept(AgentSide.timedOut(why));
-                        case Fit.Untold _ -> ended.accept(AgentSide.failed("the end of the WAL here cannot be told"));
+                        case Fit.Untold _ ->
+                            ended.accept(AgentSide.failed("cannot determine the end of the local WAL"));
                         case Fit.Ahead _ ->
                             ended.accept(AgentSide.timedOut(leader.instance() + " is a standby itself"));
                         case Fit.Diverged _ -> quarantine(() -> recover(leader, ended), ended);
                         case Fit.OtherFork _ ->
                             quarantine(
-                                    () -> ended.accept(AgentSide.failed("the same timeline number, another fork")),
+                                    () -> ended.accept(
+                                            AgentSide.failed("same timeline ID with a different switch point")),
                                     ended);
                     }
                 }));

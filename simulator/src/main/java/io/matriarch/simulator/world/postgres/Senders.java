@@ -120,7 +120,7 @@ final class Senders {
         whenDrained = null;
         for (var stream : List.copyOf(all)) {
             if (told) {
-                stream.closeUp("the upstream has ended the connection");
+                stream.closeUp("the upstream closed the connection");
             } else {
                 stream.upVanished();
                 orphans.add(stream);

@@ -345,7 +345,7 @@ final class Server {
     /** Nobody writes any more, and what was committed is flushed; {@code then} is called when it is. */
     void sendClientsAway(Runnable then) {
         clientsAreAway = true;
-        endClients("gives way");
+        endClients("demoted in a switchover");
         after(machine.draw(machine.calibration.fastShutdown()) / 2, () -> {
             if (!machine.fsyncIsStalled()) {
                 commits.flushAllAnd(MESSAGE_BYTES);
@@ -372,7 +372,7 @@ final class Server {
         receiver.stop("shutdown");
         after(machine.draw(machine.calibration.fastShutdown()), () -> {
             if (recovering) {
-                end("shut down while it recovered");
+                end("shut down during recovery");
             } else {
                 finishShutdown();
             }
@@ -416,7 +416,7 @@ final class Server {
         foresight.spoil();
         lingers = false;
         if (phase != Phase.DOWN) {
-            ended("the machine is gone", false);
+            ended("the host is down", false);
         }
     }
 

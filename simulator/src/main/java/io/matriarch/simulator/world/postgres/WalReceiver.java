@@ -62,7 +62,7 @@ final class WalReceiver {
         if (wanted && !same) {
             server.whenActing(() -> {
                 begin();
-                disconnect("told to stream from another", true);
+                disconnect("the upstream was changed", true);
                 connect();
             });
         }
@@ -266,6 +266,6 @@ final class WalReceiver {
             return Optional.of("requested starting point is not in this server's history");
         }
         // A ring of standbys gets nothing; it would only be asked in circles.
-        return peer.streamsFrom(server) ? Optional.of("it streams from here itself") : Optional.empty();
+        return peer.streamsFrom(server) ? Optional.of("the upstream streams from this server") : Optional.empty();
     }
 }

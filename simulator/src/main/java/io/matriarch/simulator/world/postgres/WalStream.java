@@ -395,7 +395,7 @@ final class WalStream {
                 if (up.machine.isUp() && passes(down, up)) {
                     up.whenActing(() -> {
                         if (senderWorks()) {
-                            closeUp("the standby has ended the connection");
+                            closeUp("the standby closed the connection");
                         }
                     });
                 }

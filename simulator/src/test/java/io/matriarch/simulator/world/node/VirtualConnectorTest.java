@@ -117,7 +117,7 @@ class VirtualConnectorTest {
         world.runs(Duration.ofSeconds(5));
 
         assertThat(world.events().getFirst())
-                .isEqualTo(new LinkEvent.Progress("replacing the agent, process 1: a signal has stopped it"));
+                .isEqualTo(new LinkEvent.Progress("replacing the agent, process 1: it was stopped by a signal"));
         assertThat(world.isAttached()).isTrue();
         assertThat(world.all(Happening.AgentStarted.class)).hasSize(2);
     }
@@ -150,7 +150,7 @@ class VirtualConnectorTest {
         world.runs(Duration.ofSeconds(2));
 
         assertThat(world.events().getLast())
-                .isEqualTo(new LinkEvent.Lost(Reach.AGENT_UNREACHABLE, "the agent ended at once"));
+                .isEqualTo(new LinkEvent.Lost(Reach.AGENT_UNREACHABLE, "the agent exited immediately"));
     }
 
     @Test
@@ -160,8 +160,7 @@ class VirtualConnectorTest {
         world.node.boot();
         world.runs(Duration.ofSeconds(2));
 
-        assertThat(world.events().getLast())
-                .isEqualTo(new LinkEvent.Lost(Reach.HOST_UNREACHABLE, "the connection broke: it was reset"));
+        assertThat(world.events().getLast()).isEqualTo(new LinkEvent.Lost(Reach.HOST_UNREACHABLE, "connection reset"));
     }
 
     @Test
@@ -224,7 +223,7 @@ class VirtualConnectorTest {
         world.open();
         world.runs(Duration.ofSeconds(2));
         assertThat(world.events().getLast())
-                .isEqualTo(new LinkEvent.Lost(Reach.AGENT_UNREACHABLE, "the agent ended at once"));
+                .isEqualTo(new LinkEvent.Lost(Reach.AGENT_UNREACHABLE, "the agent exited immediately"));
         assertThat(world.postgres.isRunning()).isTrue();
 
         world.fence();
@@ -297,6 +296,6 @@ class VirtualConnectorTest {
         world.fence();
         world.runs(Duration.ofSeconds(5));
 
-        assertThat(world.fences).containsExactly(new FenceOutcome.Failed("nothing of this instance was found"));
+        assertThat(world.fences).containsExactly(new FenceOutcome.Failed("no process of this instance was found"));
     }
 }
