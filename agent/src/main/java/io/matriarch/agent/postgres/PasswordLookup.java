@@ -72,7 +72,7 @@ public final class PasswordLookup {
     }
 
     private static List<SqlStep> plan(DatabaseName database, RoleName asker, List<RoleName> outsiders) {
-        var object = "PgBouncer's auth_query function in " + database;
+        var object = "PgBouncer auth_query function in " + database;
         var role = Quoting.identifier(asker.value());
         return List.of(
                 new SqlStep(object, "CREATE SCHEMA IF NOT EXISTS " + SCHEMA),

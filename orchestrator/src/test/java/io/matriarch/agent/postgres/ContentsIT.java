@@ -200,7 +200,7 @@ class ContentsIT {
                             "role app",
                             "database shop",
                             "extension hstore in shop",
-                            "PgBouncer's auth_query function in shop");
+                            "PgBouncer auth_query function in shop");
             assertThat(drift.differences())
                     .contains("database shop: ALTER DATABASE \"shop\" OWNER TO \"app\"")
                     .anyMatch(what -> what.startsWith("role app: ALTER ROLE \"app\" LOGIN")
