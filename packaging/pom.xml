@@ -13,7 +13,7 @@
   <artifactId>packaging</artifactId>
   <description>The tarball, the .deb and the .rpm. Built by scripts/package.</description>
 
-  <!-- scripts/package also sets package.version, package.maintainer, machine, deb.arch and glibc.version. -->
+  <!-- scripts/package also sets package.version, package.maintainer, machine, deb.arch, glibc.version and rpm.work. -->
   <properties>
     <stage>${project.build.directory}/stage</stage>
     <dist>${project.build.directory}/dist</dist>
@@ -84,7 +84,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>io.matriarch</excludeGroupIds>
-              <includes>**/*LICENSE*,**/*NOTICE*,**/*license*.txt,META-INF/license*/**</includes>
+              <includes>**/*LICENSE*,**/*NOTICE*,**/*license*.txt,META-INF/license*/**,google/protobuf/empty.proto</includes>
               <excludes>**/*.class</excludes>
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <stripType>true</stripType>
@@ -121,6 +121,8 @@
               <executable>${project.basedir}/stage</executable>
               <arguments>
                 <argument>${project.build.directory}</argument>
+                <argument>${package.version}</argument>
+                <argument>${package.maintainer}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -214,6 +216,16 @@
                   <conffile>true</conffile>
                 </data>
                 <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/changelog.gz</src>
+                  <dst>/usr/share/doc/matriarch/changelog.gz</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/lintian-overrides</src>
+                  <dst>/usr/share/lintian/overrides/matriarch</dst>
+                </data>
+                <data>
                   <type>link</type>
                   <linkName>/usr/bin/matriarch</linkName>
                   <linkTarget>../lib/matriarch/bin/matriarch</linkTarget>
@@ -241,6 +253,7 @@
               <projversion>${package.version}</projversion>
               <release>1</release>
               <needarch>${machine}</needarch>
+              <workarea>${rpm.work}</workarea>
               <targetOS>linux</targetOS>
               <copyTo>${dist}/matriarch-${package.version}-1.${machine}.rpm</copyTo>
               <summary>High-availability orchestrator for PostgreSQL</summary>
@@ -265,6 +278,7 @@ contains the orchestrator, the command line and a Java runtime.</description>
               <defineStatements>
                 <!-- Package the staged files unchanged. -->
                 <defineStatement>__os_install_post %{nil}</defineStatement>
+                <defineStatement>clamp_mtime_to_source_date_epoch 1</defineStatement>
                 <defineStatement>_build_id_links none</defineStatement>
                 <defineStatement>_binary_payload w6.gzdio</defineStatement>
               </defineStatements>

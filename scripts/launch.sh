@@ -1,4 +1,4 @@
-#!/usr/bin/env bash
+# shellcheck shell=bash
 # Starts the JVM with the options that a command needs. Sourced after prerequisites.sh, by the launcher of a checkout and
 # by that of a package.
 

@@ -1,13 +1,14 @@
-# One etcd member and a cluster of three instances. Copy it, change the addresses and the password, then run
-#   matriarch apply inventory.yml --dry-run
+# Three hosts, each with PostgreSQL and etcd. Copy it, change the addresses and the password, then run
+#   sudo matriarch prepare inventory.yml
+#   matriarch apply inventory.yml
 # Every key is described in /usr/share/doc/matriarch/docs/inventory.md.
 all:
   children:
     etcd:
       hosts:
-        10.10.10.10: { etcd_seq: 1 }
-      vars:
-        etcd_cluster: etcd
+        10.10.10.11: { etcd_seq: 1 }
+        10.10.10.12: { etcd_seq: 2 }
+        10.10.10.13: { etcd_seq: 3 }
     pg-test:
       hosts:
         10.10.10.11: { pg_seq: 1, pg_role: primary }

@@ -1,6 +1,8 @@
 #!/bin/sh
-# $1 is the number of versions that remain: 1 on upgrade, which restarts a running orchestrator.
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || true
-    [ "$1" -eq 0 ] || systemctl try-restart matriarch.service || true
+    # Never restarted here: several orchestrators have to change their version together.
+    if systemctl --quiet is-active matriarch.service; then
+        echo "matriarch.service still runs the previous version; restart it as /usr/share/doc/matriarch/docs/upgrade.md describes."
+    fi
 fi

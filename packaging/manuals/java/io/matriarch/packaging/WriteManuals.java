@@ -6,10 +6,13 @@ import io.matriarch.cli.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -34,6 +37,27 @@ public final class WriteManuals implements Subcommand, Callable<Integer> {
         Files.createDirectories(directory);
         Files.writeString(
                 directory.resolve("completion.bash"), AutoComplete.bash(product.name(), product.commandLine()));
-        return ManPageGenerator.generateManPage(directory.toFile(), null, new boolean[0], true, product);
+        var exitCode = ManPageGenerator.generateManPage(directory.toFile(), null, new boolean[0], true, product);
+        appendFooters(product);
+        return exitCode;
+    }
+
+    /** The generator leaves out a footer that has no heading, and with it the examples and exit codes. */
+    private void appendFooters(CommandSpec command) throws IOException {
+        var footer = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF))
+                .footer()
+                .strip();
+        var notes = footer.isEmpty() ? "" : "\n== Notes\n\n....\n" + footer + "\n....\n";
+        var related = command.parent() == null ? "_/usr/share/doc/matriarch/README.md_" : "*matriarch*(1)";
+        Files.writeString(
+                directory.resolve(command.qualifiedName("-") + ".adoc"),
+                notes + "\n== See also\n\n" + related + "\n",
+                StandardOpenOption.APPEND);
+        // An alias maps to the same subcommand.
+        for (var subcommand : Set.copyOf(command.subcommands().values())) {
+            if (!subcommand.getCommandSpec().usageMessage().hidden()) {
+                appendFooters(subcommand.getCommandSpec());
+            }
+        }
     }
 }
