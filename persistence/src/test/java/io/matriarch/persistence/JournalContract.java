@@ -1,7 +1,7 @@
 package io.matriarch.persistence;
 
+import static io.matriarch.persistence.Eventually.eventually;
 import static io.matriarch.persistence.SampleEvents.CLUSTER;
-import static io.matriarch.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 

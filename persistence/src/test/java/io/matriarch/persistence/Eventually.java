@@ -1,11 +1,11 @@
-package io.matriarch.testing;
+package io.matriarch.persistence;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Waits for what takes a while: asserts again and again until it holds or time is up. */
-public final class Eventually {
+final class Eventually {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -13,7 +13,7 @@ public final class Eventually {
     private Eventually() {}
 
     /** Returns once {@code assertion} passes; fails with its last error after 20 s. */
-    public static void eventually(ThrowingCallable assertion) throws Throwable {
+    static void eventually(ThrowingCallable assertion) throws Throwable {
         var deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             try {
