@@ -53,7 +53,8 @@ final class HostKeyTrust implements AutoCloseable {
     }
 
     synchronized List<Addition> additions() {
-        return List.copyOf(additions);
+        // The jump host may also be a host of the inventory.
+        return additions.stream().distinct().toList();
     }
 
     /** Has to come first, since hosts are scanned through the jump host. Returns why it is not trusted. */
