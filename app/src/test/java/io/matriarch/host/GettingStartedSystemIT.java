@@ -58,6 +58,8 @@ final class GettingStartedSystemIT {
                 default -> throw new AssertionError("a block that is neither sh nor yaml: " + blocks.group());
             }
         }
+        // The page ends with a switchover, which returns before the old primary has rejoined.
+        type("timeout 120 sh -c 'until [ $(matriarch list | grep -c streaming) = 2 ]; do sleep 1; done'");
     }
 
     @AfterAll
