@@ -1,7 +1,9 @@
 package io.matriarch.simulator.mutant;
 
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.trial.TrialRunner;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.time.Duration;
@@ -52,7 +54,8 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
 
     @Override
     public List<String> apply(long seed) {
-        var result = trial.run(settings, mutant.exposure().plan(settings, seed), seed, History.Precision.MOMENTS);
+        var result = trial.run(
+                settings, mutant.exposure().plan(settings, seed), seed, History.Precision.MOMENTS, new JournalLimit());
         var answer = new ArrayList<String>();
         answer.add(Long.toString(result.digest()));
         for (var violation : result.violations()) {
@@ -60,6 +63,22 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
             answer.add(violation.what());
         }
         return answer;
+    }
+
+    /** Ends a trial in which a mutant journals events without a pause: running it to its end takes minutes and shows nothing new. */
+    private static final class JournalLimit implements History.Listener {
+
+        /** Far above what any trial without a mutant writes. */
+        private static final int MOST_EVENTS = 2_000;
+
+        private int events;
+
+        @Override
+        public void on(long atNanos, Happening happening) {
+            if (happening instanceof Happening.EventPersisted && ++events == MOST_EVENTS) {
+                throw Inside.create(EndlessException.class, "%d events were journaled".formatted(events));
+            }
+        }
     }
 
     @Override
