@@ -282,13 +282,14 @@ final class QuorumMutants {
     private static Exposure aStandbyIsCountedAgainWhileEtcdIsAway() {
         return new Exposure.OfSize(
                 4,
-                strike(1, 1, 4, new Fault.HostCrashed(Target.STANDBY))
-                        .and(6.2, 6.2, 7, new Fault.CutFromEtcd(Target.LEADER))
-                        .and(9, 9, 20, new Fault.CutFromOrchestrators(Target.LEADER))
-                        .and(9, 9, 20, new Fault.CutFromOrchestrators(Target.STANDBY))
-                        .and(9, 9, 4.6, new Fault.CutFromEtcd(Target.CANDIDATE))
-                        .and(9.1, 9.1, 10, new Fault.JournalSlow(0.7))
-                        .and(9.2, 9.3, 0, new Fault.ForcedFailover()));
+                // Down for longer than wal_sender_timeout, so that the former sets are dropped first.
+                strike(1, 1, 15, new Fault.HostCrashed(Target.STANDBY))
+                        .and(17.2, 17.2, 7, new Fault.CutFromEtcd(Target.LEADER))
+                        .and(20, 20, 20, new Fault.CutFromOrchestrators(Target.LEADER))
+                        .and(20, 20, 20, new Fault.CutFromOrchestrators(Target.STANDBY))
+                        .and(20, 20, 4.6, new Fault.CutFromEtcd(Target.CANDIDATE))
+                        .and(20.1, 20.1, 10, new Fault.JournalSlow(0.7))
+                        .and(20.2, 20.3, 0, new Fault.ForcedFailover()));
     }
 
     /**
