@@ -133,10 +133,11 @@ final class Demo {
         return api;
     }
 
-    /** Our own, unless it lies where the nodes' user may not look: then the agents find another. */
+    /** This JVM's home; empty if the hosts' user cannot run it or node.java-home rejects its path. Agents then get the shipped runtime. */
     private String javaForAgents() {
         var home = OrchestratorProcess.javaHome();
-        return account.canRun(home.resolve("bin/java")) ? home.toString() : "";
+        var isValidSetting = home.toString().matches("[A-Za-z0-9._/-]+");
+        return isValidSetting && account.canRun(home.resolve("bin/java")) ? home.toString() : "";
     }
 
     private void applyInventory(Api api) throws InterruptedException {
