@@ -62,6 +62,9 @@ final class UpgradeSystemIT {
 
                 time.rest(AFTERWARDS);
                 awaitWrites(primary, direct, pooled);
+                if (!direct.failures().isEmpty() || !pooled.failures().isEmpty()) {
+                    System.err.println("the logs are kept in " + lab.keepLogs());
+                }
                 assertThat(direct.failures()).isEmpty();
                 assertThat(pooled.failures()).isEmpty();
             }
@@ -70,6 +73,10 @@ final class UpgradeSystemIT {
             assertThat(lab.api().cluster().leader()).isEqualTo(before.leader());
             assertThat(lab.api().cluster().epoch()).isEqualTo(before.epoch());
             assertThat(lab.api().verify().holds()).isTrue();
+            assertThat(NODES.resolve(primary.instance().value()).resolve("agent/agent.log"))
+                    .content()
+                    .as("the instance's directory is a mount point, with root's lost+found")
+                    .doesNotContain("cannot rotate a log file");
 
             primary.crash();
             assertThat(time.await(LIMIT, () -> isServed(lab)))

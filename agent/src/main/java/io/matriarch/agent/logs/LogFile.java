@@ -24,7 +24,9 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
     /** All there are now and may be read: whatever runs for an instance writes its log in a directory below that of the instance. */
     static List<LogFile> below(Path instance) throws IOException {
         var files = new ArrayList<LogFile>();
-        try (var directories = Files.newDirectoryStream(instance, Files::isDirectory)) {
+        // On a mount point, lost+found belongs to root.
+        try (var directories =
+                Files.newDirectoryStream(instance, path -> Files.isDirectory(path) && Files.isReadable(path))) {
             for (var directory : directories) {
                 if (!directory.endsWith(DATA_OF_POSTGRES) && !directory.endsWith("pgdata")) {
                     try (var logs = Files.newDirectoryStream(directory, LogFile::isLog)) {
