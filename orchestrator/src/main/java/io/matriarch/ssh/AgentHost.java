@@ -206,6 +206,7 @@ final class AgentHost {
                 // An archive that is not relocated stays a clean mapping: only the pages in use are resident.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:ArchiveRelocationMode=0",
+                "-XX:TrimNativeHeapInterval=60000",
                 "-XX:-UsePerfData",
                 "-XX:+ExitOnOutOfMemoryError",
                 "--enable-native-access=ALL-UNNAMED",
