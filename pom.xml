@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Matriarch</name>
-  <description>High availability for PostgreSQL, with an event log that says why.</description>
+  <description>High availability for PostgreSQL, with a journal of every decision.</description>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>

@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.http.wire.EventBody;
+import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.util.List;
 
@@ -11,6 +12,7 @@ final class EventPrinter {
     private static final String INDENT = "        ";
 
     private final Shell shell;
+    private final EventNarrator narrator = new EventNarrator();
 
     EventPrinter(Shell shell) {
         this.shell = shell;
@@ -28,7 +30,7 @@ final class EventPrinter {
     /** With {@code prefix} in front. */
     void print(String prefix, JsonNode body) {
         var event = EventBody.read(body);
-        shell.say(prefix + event.map(EventSentences::sentence).orElseGet(() -> ofAnotherVersion(body)));
+        shell.say(prefix + event.map(narrator::sentence).orElseGet(() -> ofAnotherVersion(body)));
         event.map(EventSentences::details).orElse(List.of()).forEach(line -> shell.say(INDENT + line));
     }
 

@@ -56,8 +56,11 @@ final class EventsCommand extends ClientCommand {
         json
     }
 
+    private final EventPrinter printer;
+
     EventsCommand(Shell shell) {
         super(shell);
+        printer = new EventPrinter(shell);
     }
 
     @Override
@@ -119,7 +122,7 @@ final class EventsCommand extends ClientCommand {
 
     private void show(JsonNode event) {
         switch (output) {
-            case text -> new EventPrinter(shell()).print(event);
+            case text -> printer.print(event);
             case json -> shell().say(event.toString());
         }
     }

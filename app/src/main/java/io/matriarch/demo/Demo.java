@@ -14,6 +14,8 @@ import io.matriarch.installation.Teardown;
 import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -201,9 +203,10 @@ final class Demo {
 
     /** What to try while it runs. */
     void invite(Stage stage) {
+        var launcher = Files.isRegularFile(Path.of("matriarch")) ? "./matriarch" : "matriarch";
         var matriarch = ports.http() == Ports.HTTP
-                ? "./matriarch"
-                : "MATRIARCH_URL=http://127.0.0.1:%d ./matriarch".formatted(ports.http());
+                ? launcher
+                : "MATRIARCH_URL=http://127.0.0.1:%d %s".formatted(ports.http(), launcher);
         narrator.say("");
         narrator.say("The cluster and the client run until Ctrl-C. Try these in another terminal:");
         narrator.say("");

@@ -34,12 +34,12 @@ final class RunningDemo implements AutoCloseable {
         return new RunningDemo(matriarch(List.of("demo", "--fault", "none"), "").start());
     }
 
-    /** The demo invites to "./matriarch list", with the address before it when that is not the usual one. */
+    /** The demo invites to "matriarch list", with the address before it when that is not the usual one. */
     private static String urlOf(BufferedReader lines) throws IOException {
         var said = new StringBuilder();
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
             said.append(line).append('\n');
-            if (line.contains("./matriarch list")) {
+            if (line.contains("matriarch list")) {
                 var url = URL.matcher(line);
                 return url.find() ? url.group(1) : "http://127.0.0.1:7400";
             }

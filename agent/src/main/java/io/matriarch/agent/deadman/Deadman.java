@@ -141,7 +141,7 @@ final class Deadman {
                 look();
             } catch (RuntimeException broken) {
                 // No descriptor left to read /proc with, say. Nobody else would try again.
-                System.err.println("deadman: " + broken);
+                System.err.println("watchdog: " + broken);
                 nap(BETWEEN_LOOKS.toNanos());
             }
         }
@@ -194,7 +194,7 @@ final class Deadman {
             left = left();
         }
         // The disk that this goes to may be what stands still: never before the end.
-        System.err.println("deadman: the deadline has passed and nobody had moved it: PostgreSQL was killed");
+        System.err.println("watchdog: killed PostgreSQL because the agent did not extend its write deadline");
     }
 
     /** All of the server's processes, the postmaster first: it would start others. */
@@ -209,7 +209,7 @@ final class Deadman {
             try {
                 signal("QUIT", postmaster);
             } catch (IOException unable) {
-                System.err.println("deadman: no SIGQUIT: " + unable.getMessage());
+                System.err.println("watchdog: cannot send SIGQUIT: " + unable.getMessage());
             }
         });
     }

@@ -8,16 +8,6 @@ final class Inside {
 
     private Inside() {}
 
-    static <T> T create(Class<T> type, String argument) {
-        try {
-            var found = type.getDeclaredConstructor(String.class);
-            found.setAccessible(true);
-            return found.newInstance(argument);
-        } catch (ReflectiveOperationException gone) {
-            throw new IllegalStateException("%s has no constructor that takes a string".formatted(type), gone);
-        }
-    }
-
     static long number(Object of, String field) {
         try {
             var found = of.getClass().getDeclaredField(field);

@@ -76,7 +76,7 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
         @Override
         public void on(long atNanos, Happening happening) {
             if (happening instanceof Happening.EventPersisted && ++events == MOST_EVENTS) {
-                throw Inside.create(EndlessException.class, "%d events were journaled".formatted(events));
+                throw new EndlessException("%d events were journaled".formatted(events));
             }
         }
     }

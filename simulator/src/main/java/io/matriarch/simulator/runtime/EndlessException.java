@@ -5,7 +5,7 @@ public final class EndlessException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    EndlessException(String what) {
+    public EndlessException(String what) {
         super(what);
     }
 }
