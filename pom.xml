@@ -650,6 +650,8 @@
             <excludes>
               <!-- Too long for every change: ./dev system runs them. -->
               <exclude>**/*SystemIT.java</exclude>
+              <exclude>**/InstallationIT.java</exclude>
+              <exclude>**/LiveIT.java</exclude>
             </excludes>
           </configuration>
           <executions>
