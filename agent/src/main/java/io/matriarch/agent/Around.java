@@ -35,8 +35,10 @@ record Around(
         poolers.consider(config);
         logs.consider(config);
         etcd.consider(config.settings(), state.pledge().isToLead());
-        sidecars.consider(new Situation(
-                config, state.leader(), state.isBetweenLeaders(), state.serverAwayAt(nowNanos), state.isToRest()));
+        if (sidecars.hasBegun() || !mayFindItselfLeading(state)) {
+            sidecars.consider(new Situation(
+                    config, state.leader(), state.isBetweenLeaders(), state.serverAwayAt(nowNanos), state.isToRest()));
+        }
         config.settings()
                 .around()
                 .virtualAddress()
@@ -49,5 +51,15 @@ record Around(
                                         .filter(AgentReport::servesWrites)
                                         .flatMap(AgentReport::heldEpoch))),
                         address::withdraw);
+    }
+
+    /**
+     * Whether a new agent has yet to confirm that the server left running is still the leader. Until then the sidecars keep their
+     * configuration: one without a leader has no databases, and PgBouncer would disconnect every client.
+     */
+    private static boolean mayFindItselfLeading(AgentState state) {
+        return state.pledge().isToLead()
+                && state.leader().isEmpty()
+                && !state.server().isDown();
     }
 }

@@ -68,6 +68,11 @@ public final class SidecarKeeper implements AutoCloseable {
         });
     }
 
+    /** Whether {@link #consider} has been called. */
+    public synchronized boolean hasBegun() {
+        return situation.isPresent();
+    }
+
     private List<Sidecar> wanted(Situation now) {
         return Entourage.of(
                 now, pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent());
