@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.simulator.TestLoki.Line;
 import java.io.IOException;
@@ -84,14 +85,17 @@ final class InstallationIT {
     @Test
     @Order(2)
     void everyMetricThatAlertsAndDashboardNameIsServed() throws Exception {
-        var rules = Files.readString(MONITORING.resolve("matriarch.rules.yml"));
+        var rules = new YAMLMapper()
+                .readTree(MONITORING.resolve("matriarch.rules.yml").toFile())
+                .findValuesAsText("expr");
+        assertThat(rules).isNotEmpty();
         var dashboard = JsonMapper.builder()
                 .build()
                 .readTree(MONITORING.resolve("dashboard.json").toFile());
         var queries = dashboard.findValuesAsText("expr");
         assertThat(queries).isNotEmpty();
 
-        var named = metricsIn(rules + " " + String.join(" ", queries));
+        var named = metricsIn(String.join(" ", rules) + " " + String.join(" ", queries));
         eventually(() -> prometheus.metrics().containsAll(named));
         for (var query : queries) {
             var asked = query.replace("$cls", "pg-demo").replace("$__rate_interval", "1m");
