@@ -223,7 +223,7 @@ public final class AgentMain {
     private static void await(CountDownLatch gone) {
         try {
             if (!gone.await(LONGEST_SHUTDOWN.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("the agent does not end in time");
+                LOG.warn("the agent did not stop within 5 s");
             }
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();

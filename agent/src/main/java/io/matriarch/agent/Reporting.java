@@ -319,7 +319,7 @@ final class Reporting {
             case ServerWork.Stop _ -> Optional.of("stop");
             case ServerWork.Checkpoint _ -> Optional.of("checkpoint");
             case ServerWork.StartPrimary _, ServerWork.StartStandby _, ServerWork.StartAlone _ -> Optional.of("start");
-            case ServerWork.Converge _ -> Optional.of("converge");
+            case ServerWork.Converge _ -> Optional.of("apply configuration");
             case ServerWork.DeleteData _ -> Optional.of("delete data");
             case ServerWork.TakeRestored _ -> Optional.of("switch to restored data");
             case ServerWork.Adopt _,

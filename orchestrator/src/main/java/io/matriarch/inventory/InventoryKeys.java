@@ -187,6 +187,7 @@ final class InventoryKeys {
                         .flatMap(UpstreamSpec::delay)
                         .map(InstanceTags::words)));
         declare(key("etcd_port", HOST, 2379, "Client port of a host in the group `etcd`."));
+        declare(key("etcd_peer_port", HOST, 2380, "Peer port of a host in the group `etcd`; used by `prepare`."));
         declare(key("dns_records", HOST, "", "Additional DNS records.")
                 .shownAs(settings -> settings.around().names()));
         declare(key(

@@ -88,7 +88,7 @@ final class AgentChannel implements AutoCloseable {
             }
             return new Inbound.Ended("the agent closed the channel");
         } catch (IllegalArgumentException | StreamCorruptedException notOurLanguage) {
-            return new Inbound.Ended("the agent said something that is no message: " + notOurLanguage.getMessage());
+            return new Inbound.Ended("the agent sent an invalid message: " + notOurLanguage.getMessage());
         } catch (IOException broken) {
             return new Inbound.Broken("the connection broke: " + broken.getMessage());
         }

@@ -165,12 +165,12 @@ record Attachment(
         var accepted = false;
         try {
             if (!welcome.instance().equals(profile.instance())) {
-                throw new SshFailure(Reach.AGENT_UNREACHABLE, "the agent there is that of " + welcome.instance());
+                throw new SshFailure(Reach.AGENT_UNREACHABLE, "the running agent belongs to " + welcome.instance());
             }
             if (welcome.protocolVersion() != ToAgent.PROTOCOL_VERSION) {
                 throw new SshFailure(
                         Reach.AGENT_UNREACHABLE,
-                        "the agent speaks version %d of the protocol, we speak %d"
+                        "the agent uses protocol version %d, the orchestrator %d"
                                 .formatted(welcome.protocolVersion(), ToAgent.PROTOCOL_VERSION));
             }
             channel.send(new ToAgent.Configure(configs.of(profile)));
@@ -178,7 +178,7 @@ record Attachment(
             return new Attached(channel, welcome);
         } catch (IOException deaf) {
             throw new SshFailure(
-                    Reach.AGENT_UNREACHABLE, "the agent took no configuration: " + deaf.getMessage(), deaf);
+                    Reach.AGENT_UNREACHABLE, "cannot send the configuration to the agent: " + deaf.getMessage(), deaf);
         } finally {
             if (!accepted) {
                 channel.close();
@@ -230,7 +230,7 @@ record Attachment(
             channel.send(hello);
         } catch (IOException deaf) {
             channel.close();
-            return new Greeting.Unanswered("it hung up: " + deaf.getMessage());
+            return new Greeting.Unanswered("it closed the connection: " + deaf.getMessage());
         }
         while (true) {
             var heard = channel.receive(patience.minusNanos(ticker.nanos() - began));

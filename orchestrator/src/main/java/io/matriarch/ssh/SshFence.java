@@ -34,7 +34,7 @@ record SshFence(SshSettings settings, AgentInstallation installation, SshRoutes 
                     ? new FenceOutcome.Failed(answer.complaint())
                     : new FenceOutcome.TimedOut();
         } catch (SshFailure unknown) {
-            LOG.warn("nobody knows whether {} was fenced: {}", profile.instance(), unknown.why());
+            LOG.warn("fencing {} timed out, outcome unknown: {}", profile.instance(), unknown.why());
             return new FenceOutcome.TimedOut();
         }
     }

@@ -93,7 +93,7 @@ final class SshLink implements Link {
 
     private synchronized void enqueue(Outbound words) {
         if (!over && attached && !outbound.offer(words)) {
-            LOG.warn("the agent of {} takes no messages; one is dropped", profile.instance());
+            LOG.warn("the send queue to the agent of {} is full; dropping a message", profile.instance());
         }
     }
 
@@ -177,12 +177,12 @@ final class SshLink implements Link {
                 }
             }
         } catch (IOException deaf) {
-            lose(Reach.AGENT_UNREACHABLE, "the agent takes no more messages: " + deaf.getMessage());
+            lose(Reach.AGENT_UNREACHABLE, "cannot write to the agent: " + deaf.getMessage());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException unexpected) {
             // The end of a thread, as above: the secret store may fail in many ways.
-            LOG.warn("nothing more can be said to {}", profile.instance(), unexpected);
+            LOG.warn("cannot send to {} any more", profile.instance(), unexpected);
             lose(Reach.AGENT_UNREACHABLE, "unexpected: " + unexpected);
         }
     }

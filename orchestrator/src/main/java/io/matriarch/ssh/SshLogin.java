@@ -31,7 +31,7 @@ final class SshLogin {
         if (agent.isEmpty() || !withAgent(client, user, agent.get(), tried)) {
             throw new SshFailure(
                     Reach.REFUSED,
-                    "%s does not let %s in with %s".formatted(endpoint, user, String.join(", nor with ", tried)));
+                    "%s refuses the login of %s with %s".formatted(endpoint, user, String.join(", nor with ", tried)));
         }
     }
 

@@ -28,7 +28,7 @@ public record SshSettings(
 
     public SshSettings {
         Require.that(!user.isBlank(), "the SSH user is empty");
-        Require.that(port > 0 && port < 65_536, "%s is no port for SSH", port);
+        Require.that(port > 0 && port < 65_536, "%s is not a valid SSH port", port);
         Require.that(
                 keepAliveEvery.toSeconds() > 0, "keepalives every %s: at least a second is needed", keepAliveEvery);
     }

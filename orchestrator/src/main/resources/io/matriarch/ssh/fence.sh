@@ -59,7 +59,7 @@ done
 postmaster=$(sed -n 1p "$data/postmaster.pid" 2>/dev/null)
 if [ -n "$postmaster" ] && [ -e "/proc/$postmaster/status" ] && [ ! -e "/proc/$postmaster/cwd" ] &&
     ! grep -q "^State:.[ZX]" "/proc/$postmaster/status"; then
-    echo "process $postmaster in postmaster.pid belongs to somebody else and cannot be examined" >&2
+    echo "process $postmaster in postmaster.pid belongs to another user and cannot be examined" >&2
     exit 1
 fi
 # Not before: until PostgreSQL was gone it might have been the only one to kill it.

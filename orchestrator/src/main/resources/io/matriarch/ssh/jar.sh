@@ -17,7 +17,7 @@ if [ -f "$uploaded" ]; then
         mv -f "$uploaded" "$jar" || exit 1
     else
         rm -f "$uploaded"
-        echo "the agent's jar did not arrive as it was sent" >&2
+        echo "the uploaded agent jar has a wrong size or checksum" >&2
         exit 1
     fi
 fi

@@ -98,7 +98,7 @@ class SshConnectorIT {
         Files.writeString(sshd.identityFile().resolveSibling("authorized_keys"), "");
         var lost = open(FIRST).lost();
         assertThat(lost.reach()).isEqualTo(Reach.REFUSED);
-        assertThat(lost.why()).contains("does not let " + sshd.user() + " in");
+        assertThat(lost.why()).contains("refuses the login of " + sshd.user());
     }
 
     @Test

@@ -247,7 +247,8 @@ final class AllIsWellInTheEnd implements Checker {
                     || !row.epoch().equals(epoch)
                     || (!row.note().equals(note)
                             && !mayWait
-                            && !(row.note().equals(Optional.of("converge")) && isAtItsSlots(atNanos, row.instance()))
+                            && !(row.note().equals(Optional.of("apply configuration"))
+                                    && isAtItsSlots(atNanos, row.instance()))
                             && !(leads && view.state().paused()))) {
                 complaints.add("unexpected row in the instance list: " + row);
             }
