@@ -161,6 +161,8 @@ final class PackageSystemIT {
                 .doesNotContain("junit", "picocli-codegen", "io.matriarch");
         assertThat(document("third-party/postgresql-*/META-INF/LICENSE")).contains("PostgreSQL Global Development");
         assertThat(document("third-party/protobuf-java-*/LICENSE")).contains("Redistributions in binary form");
+        assertThat(document("third-party/slick/LICENSE")).contains("Lightbend", "Redistributions in binary form");
+        assertThat(document("third-party/jmespath-core/LICENSE")).contains("Burt", "Redistributions in binary form");
         assertThat(document("../../../lib/matriarch/runtime/legal/java.base/LICENSE"))
                 .contains("GNU General Public License");
     }
