@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -53,7 +54,7 @@ public final class Lab implements AutoCloseable {
     private final List<Etcd.Member> members = new ArrayList<>();
     private final EtcdServers etcd;
     private final List<LabHost> hosts = new ArrayList<>();
-    private boolean keepsLogs;
+    private Optional<Path> keptLogs = Optional.empty();
 
     private Lab(Net net, ClusterSettings settings, Namespaces namespaces, Time time) {
         this.net = net;
@@ -260,10 +261,16 @@ public final class Lab implements AutoCloseable {
         return LabFiles.CLIENTS;
     }
 
-    /** From now on {@link #close} leaves the logs, in the directory that this returns. */
+    /** From now on {@link #close} leaves the logs and the journal in the directory that this returns, which no later lab uses. */
     public Path keepLogs() {
-        keepsLogs = true;
-        return workplace.logs();
+        if (keptLogs.isEmpty()) {
+            try {
+                keptLogs = Optional.of(Files.createTempDirectory(Path.of("/tmp"), NAME + "-logs-"));
+            } catch (IOException e) {
+                throw new InstallationFailure("cannot create a directory for the logs: " + e.getMessage(), e);
+            }
+        }
+        return keptLogs.get();
     }
 
     /** Also for somebody who was interrupted: he stays so. */
@@ -291,14 +298,27 @@ public final class Lab implements AutoCloseable {
     }
 
     private void removeFiles() {
-        if (keepsLogs) {
-            hosts.forEach(host -> host.saveLogs(workplace.logs()));
-        }
+        keptLogs.ifPresent(directory -> hosts.forEach(host -> host.saveLogs(directory)));
         hosts.forEach(LabHost::removeDisk);
-        if (keepsLogs) {
-            workplace.deleteAllButRecords();
-        } else {
+        if (keptLogs.isEmpty() || moveRecords(keptLogs.get())) {
             workplace.delete();
+        } else {
+            workplace.deleteAllButRecords();
+        }
+    }
+
+    /** False if some have stayed where they were. */
+    private boolean moveRecords(Path directory) {
+        try (var logs = Files.list(workplace.logs())) {
+            for (var log : logs.toList()) {
+                Files.move(log, directory.resolve(log.getFileName()));
+            }
+            // The orchestrator's copies of the agent's jar and runtime.
+            new Workplace(workplace.orchestrator().resolve("agent")).delete();
+            Files.move(workplace.orchestrator(), directory.resolve("orchestrator"));
+            return true;
+        } catch (IOException stays) {
+            return false;
         }
     }
 }

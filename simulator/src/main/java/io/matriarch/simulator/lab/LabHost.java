@@ -9,8 +9,10 @@ import io.matriarch.installation.Sshd;
 import io.matriarch.installation.Workplace;
 import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -157,16 +159,23 @@ public final class LabHost {
     void saveLogs(Path directory) {
         var home = workplace.node(host.instance());
         for (var part : List.of("logs", "agent")) {
-            try {
-                Programs.output(List.of(
-                        "cp",
-                        "-r",
-                        home.resolve(part).toString(),
-                        directory.resolve(host.instance() + "-" + part).toString()));
-            } catch (InstallationFailure notThere) {
+            var target = directory.resolve(host.instance() + "-" + part);
+            try (var files = Files.walk(home.resolve(part), part.equals("agent") ? 1 : Integer.MAX_VALUE)) {
+                for (var file : files.filter(LabHost::isRecord).toList()) {
+                    var copy = target.resolve(home.resolve(part).relativize(file));
+                    Files.createDirectories(copy.getParent());
+                    Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+                }
+            } catch (IOException | UncheckedIOException notThere) {
                 // It was never started.
             }
         }
+    }
+
+    /** Logs and state, without the agent's program, its uploads and its passwords. */
+    private static boolean isRecord(Path file) {
+        return Files.isRegularFile(file)
+                && !String.valueOf(file.getFileName()).matches("(matriarch|runtime)-.*|\\.?config\\.json.*");
     }
 
     /** {@code kill -9} of the postmaster; PostgreSQL's other processes end when they notice. Whether there was one. */
