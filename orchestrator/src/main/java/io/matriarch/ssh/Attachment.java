@@ -35,11 +35,15 @@ record Attachment(
         AgentConfigs configs,
         ToAgent.Hello hello,
         Function<String, Lock> locks,
+        ReplacementOrder order,
         Executor threads,
         Ticker ticker,
         Consumer<String> progress) {
 
     private static final Duration POLL = Duration.ofMillis(50);
+
+    /** Less than a supervisor waits for progress. */
+    private static final Duration STANDBYS_FIRST = Duration.ofSeconds(90);
 
     /** An agent that answers. */
     record Attached(AgentChannel channel, FromAgent.Welcome welcome) {}
@@ -70,8 +74,7 @@ record Attachment(
             when running.sameBuild() -> accept(channel, welcome, profile);
             case Greeting.Welcomed(var channel, var welcome) -> {
                 progress.accept("replacing the agent of build " + welcome.build());
-                channel.close();
-                yield replace(running, survey, profile);
+                yield replace(running, holdsLeaderKey(channel), survey, profile);
             }
             case Greeting.Refused(var why)
             when running.listens() ->
@@ -111,9 +114,36 @@ record Attachment(
      * Whatever takes long is done while the old one still works, and no two of a cluster or on a machine are replaced at a time: each has to
      * be back before the lease of its server is over.
      */
-    private Attached replace(RunningAgent old, Survey survey, NodeProfile profile)
+    private Attached replace(RunningAgent old, boolean isLeader, Survey survey, NodeProfile profile)
             throws SshFailure, InterruptedException {
+        var cluster = profile.instance().cluster();
+        if (!isLeader) {
+            try (var _ = order.standby(cluster)) {
+                return replace(old, install(survey), profile);
+            }
+        }
         var installed = install(survey);
+        progress.accept("waiting until the agents of the standbys are replaced");
+        if (!order.awaitStandbys(cluster, STANDBYS_FIRST)) {
+            progress.accept("the agents of the standbys are not replaced yet; replacing this one next");
+        }
+        return replace(old, installed, profile);
+    }
+
+    /** Asks for one report, and closes the channel. False if none comes. */
+    private boolean holdsLeaderKey(AgentChannel channel) throws InterruptedException {
+        try (channel) {
+            channel.send(new ToAgent.RequestReport());
+            return channel.receive(settings.helloPatience()).orElse(null)
+                            instanceof Inbound.Said(FromAgent.Reported(var report))
+                    && report.heldEpoch().isPresent();
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    private Attached replace(RunningAgent old, Survey installed, NodeProfile profile)
+            throws SshFailure, InterruptedException {
         Step<Attached> replacement = () -> greetStarted(
                 installed,
                 host.replace(old, installed, configs.of(profile)),
@@ -121,7 +151,7 @@ record Attachment(
                 welcome -> welcome.processId() != old.processId());
         return holding(
                 "cluster " + profile.instance().cluster().value(),
-                () -> holding("machine " + survey.machine(), replacement));
+                () -> holding("machine " + installed.machine(), replacement));
     }
 
     private Survey install(Survey survey) throws SshFailure, InterruptedException {

@@ -38,6 +38,8 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     /** One for each machine and each cluster. They are few, so none is ever removed. */
     private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
+    private final ReplacementOrder order = new ReplacementOrder();
+
     /**
      * Reads the agent's jar and runtime once, for their hashes.
      *
@@ -113,6 +115,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
                 configs,
                 hello,
                 name -> locks.computeIfAbsent(name, _ -> new ReentrantLock()),
+                order,
                 threads,
                 ticker,
                 progress);
