@@ -172,20 +172,22 @@ public final class AgentFiles implements AutoCloseable {
 
     /** Where the deadman's socket is, or shall be. It outlives its agent, so each agent has to find the same place. */
     Path deadmanSocket() throws IOException {
-        var usual = directory.resolve("deadman.sock");
-        if (isShortEnough(usual)) {
-            return usual;
-        }
-        var elsewhere = directory.resolve("deadman-path");
-        if (Files.exists(elsewhere)) {
-            var found = Path.of(Files.readString(elsewhere).strip());
-            if (Files.isDirectory(found.resolveSibling("."))) {
-                return found;
-            }
+        var known = deadmanSocket(directory);
+        if (isShortEnough(known) && Files.isDirectory(known.resolveSibling("."))) {
+            return known;
         }
         var made = Files.createTempDirectory(Path.of("/tmp"), "matriarch-").resolve("deadman.sock");
         write("deadman-path", made + "\n");
         return made;
+    }
+
+    /** Where the watchdog process of the agent in {@code directory} listens, if it runs. */
+    static Path deadmanSocket(Path directory) throws IOException {
+        var usual = directory.resolve("deadman.sock");
+        var elsewhere = directory.resolve("deadman-path");
+        return isShortEnough(usual) || !Files.exists(elsewhere)
+                ? usual
+                : Path.of(Files.readString(elsewhere).strip());
     }
 
     private static boolean isShortEnough(Path socket) {

@@ -131,7 +131,7 @@ public final class AgentMain {
         var admission = new EtcdAdmission(config.etcdAccess().orElse(EtcdAccess.OPEN));
         try (var lease = new EtcdLeaderLease(
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
-                var files = open(config, replaced, lease, waiting)) {
+                var files = open(config, usual, replaced, lease, waiting)) {
             giveTo(account, usual.directory());
             var location = DataLocation.choose(
                     usual, config.settings().value(NamedSetting.DATA).map(Path::of), account);
@@ -210,12 +210,13 @@ public final class AgentMain {
         }
     }
 
-    private static AgentFiles open(AgentConfig config, List<ProcessHandle> replaced, LeaderLease lease, Waiting waiting)
+    private static AgentFiles open(
+            AgentConfig config, Home home, List<ProcessHandle> replaced, LeaderLease lease, Waiting waiting)
             throws IOException {
         var base = Path.of(config.baseDirectory());
         for (var old : replaced) {
-            AgentReplacement.prepare(config, lease, waiting);
-            AgentReplacement.end(old, AgentFiles.directory(base, config.instance()), waiting);
+            AgentReplacement.prepare(config, home, lease, waiting);
+            AgentReplacement.end(old, config, waiting);
         }
         return AgentFiles.open(base, config.instance());
     }

@@ -1,11 +1,19 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.DriverWarmup;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.rest.RestHandover;
 import io.matriarch.lease.LeaderLease;
+import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.id.Epoch;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,12 +30,17 @@ final class AgentReplacement {
     private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration AFTER_SIGTERM = Duration.ofSeconds(1);
     private static final Duration AFTER_SIGKILL = Duration.ofSeconds(10);
+    private static final Duration PORT_RELEASE = Duration.ofMillis(200);
     private static final Duration POLL = Duration.ofMillis(10);
+
+    /** etcd never grants this id, so a keepalive for it renews nothing. */
+    private static final LeaseHandle NO_LEASE = new LeaseHandle(0, Epoch.NONE);
 
     private AgentReplacement() {}
 
-    /** Loads the code that renews a lease and connects to etcd. Changes nothing on the host or in etcd. */
-    static void prepare(AgentConfig config, LeaderLease lease, Waiting waiting) {
+    /** Loads the code that checks the server and renews a lease, and connects to etcd. Changes nothing on the host or in etcd. */
+    static void prepare(AgentConfig config, Home home, LeaderLease lease, Waiting waiting) {
+        DriverWarmup.run(home, ServerSettings.of(config), waiting.ticker());
         Rehearsal.of(config, true);
         Rehearsal.of(config, false);
         var answered = waiting.until(
@@ -36,23 +49,33 @@ final class AgentReplacement {
                 () -> lease.shown(List.of("leader"), ETCD_CALL).isPresent());
         if (!answered) {
             LOG.warn("etcd has not answered for {} s; replacing the agent all the same", ETCD_TIMEOUT.toSeconds());
+            return;
         }
+        lease.renew(NO_LEASE, ETCD_CALL);
     }
 
     /**
-     * Returns when {@code old} has released the instance's files. PostgreSQL and the watchdog process keep running.
-     *
-     * @param directory the agent's directory
+     * Returns when {@code old} has released the instance's files. PostgreSQL and the watchdog process keep running, and health checks are
+     * answered as before.
      */
-    static void end(ProcessHandle old, Path directory, Waiting waiting) {
+    static void end(ProcessHandle old, AgentConfig config, Waiting waiting) throws IOException {
+        var directory = AgentFiles.directory(Path.of(config.baseDirectory()), config.instance());
         if (!AgentFiles.isHeldBy(directory, old.pid())) {
             return;
         }
+        var watchdog = AgentFiles.deadmanSocket(directory);
+        var rest = RestHandover.prepare(config, () -> DeadmanLink.deadlineAt(watchdog), waiting.ticker());
+        BooleanSupplier hasEnded = () -> {
+            rest.tryToBind();
+            return AgentFiles.isFree(directory);
+        };
         LOG.info("replacing the agent with process {}", old.pid());
         old.destroy();
-        if (!waiting.until(waiting.deadline(AFTER_SIGTERM), POLL, () -> AgentFiles.isFree(directory))) {
+        if (!waiting.until(waiting.deadline(AFTER_SIGTERM), POLL, hasEnded)) {
             old.destroyForcibly();
-            waiting.until(waiting.deadline(AFTER_SIGKILL), POLL, () -> AgentFiles.isFree(directory));
+            waiting.until(waiting.deadline(AFTER_SIGKILL), POLL, hasEnded);
         }
+        // A killed process may release its lock before its port.
+        waiting.until(waiting.deadline(PORT_RELEASE), POLL, rest::tryToBind);
     }
 }

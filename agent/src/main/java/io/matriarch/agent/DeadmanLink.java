@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.Waiting;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -223,11 +224,23 @@ final class DeadmanLink implements Guardian {
         waiting.pause().pause(BETWEEN_STARTS);
     }
 
-    /** Connects; empty when nobody is there who says what a deadman says. */
+    /** The write deadline of the watchdog process that listens there, if it has one. Gives it no order. */
+    static Optional<Long> deadlineAt(Path socket) {
+        var found = call(socket, LONGEST_PATIENCE);
+        found.ifPresent(there -> there.wire().close());
+        return found.flatMap(there ->
+                there.greeting().vigil() instanceof Vigil.Guard(var until) ? Optional.of(until) : Optional.empty());
+    }
+
     private Optional<Line> call() {
+        return call(process.socket(), patience.of(ANSWER_PATIENCE));
+    }
+
+    /** Connects; empty when nobody is there who says what a deadman says. */
+    private static Optional<Line> call(Path socket, Duration timeout) {
         SocketChannel channel;
         try {
-            channel = SocketChannel.open(UnixDomainSocketAddress.of(process.socket()));
+            channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
         } catch (IOException nobody) {
             return Optional.empty();
         }
@@ -241,7 +254,7 @@ final class DeadmanLink implements Guardian {
             }
         });
         try {
-            var heard = greeting.get(patience.of(ANSWER_PATIENCE).toMillis(), TimeUnit.MILLISECONDS);
+            var heard = greeting.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (heard.isPresent()) {
                 return Optional.of(new Line(wire, heard.get()));
             }

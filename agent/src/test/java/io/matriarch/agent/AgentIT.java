@@ -24,6 +24,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,6 +152,30 @@ class AgentIT {
         assertThat(agent.postmaster()).as("not restarted").isEqualTo(postmaster);
         assertThat(key).hasSize(1);
         assertThat(etcd.ctl("get", "/pg/pg-agents/leader", "-w", "fields")).contains(key);
+    }
+
+    @Test
+    void aReplacementFailsNoTwoHealthChecksInARow() throws Exception {
+        var agent = leader();
+        Eventually.within(LIMIT, () -> agent.rest("/primary") == 200);
+        var statuses = new CopyOnWriteArrayList<String>();
+        try (var checks = Executors.newSingleThreadScheduledExecutor()) {
+            // HAProxy's fastinter at the default pg_rto.
+            var _ = checks.scheduleWithFixedDelay(() -> statuses.add(check(agent)), 0, 250, TimeUnit.MILLISECONDS);
+            agent.replace();
+            agent.channel().awaitReport(LIMIT, AgentIT::leads);
+            var before = statuses.size();
+            Eventually.within(LIMIT, () -> statuses.size() > before + 1);
+        }
+        assertThat(statuses).isSubsetOf("200", "refused").doesNotContainSequence("refused", "refused");
+    }
+
+    private static String check(Agent agent) {
+        try {
+            return Integer.toString(agent.rest("/primary"));
+        } catch (UncheckedIOException closed) {
+            return "refused";
+        }
     }
 
     @Test

@@ -41,48 +41,53 @@ final class UpgradeSystemIT {
     @ValueSource(longs = {0, 1 << 20})
     void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(long rpoBytes) throws Exception {
         try (var lab = Lab.build(releasedJar(), NET, settings(rpoBytes), 3, time, _ -> {})) {
-            var primary = lab.hosts().getFirst();
-            try (var connection = ServiceClients.connect(url(primary, POSTGRES), lab.login());
-                    var statement = connection.createStatement()) {
-                statement.execute("create table seen (at timestamptz default now())");
+            try {
+                upgradeWhileClientsWrite(lab);
+            } catch (AssertionError | Exception failure) {
+                System.err.println("the logs are kept in " + lab.keepLogs());
+                throw failure;
             }
-            assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
-            var started = postmasterStartTimes(lab);
-            var before = lab.api().cluster();
-            assertThat(lab.hosts()).noneMatch(UpgradeSystemIT::isUpgraded);
-
-            try (var direct = new ServiceClients(url(primary, POSTGRES), ServiceClients.WRITE, 4);
-                    var pooled =
-                            new ServiceClients(url(lab.hosts().getLast(), POOLED_PRIMARY), ServiceClients.WRITE, 4)) {
-                awaitWrites(primary, direct, pooled);
-
-                assertThat(upgrade(lab))
-                        .as("agents being replaced at the same time")
-                        .isEqualTo(1);
-
-                time.rest(AFTERWARDS);
-                awaitWrites(primary, direct, pooled);
-                if (!direct.failures().isEmpty() || !pooled.failures().isEmpty()) {
-                    System.err.println("the logs are kept in " + lab.keepLogs());
-                }
-                assertThat(direct.failures()).isEmpty();
-                assertThat(pooled.failures()).isEmpty();
-            }
-
-            assertThat(postmasterStartTimes(lab)).isEqualTo(started);
-            assertThat(lab.api().cluster().leader()).isEqualTo(before.leader());
-            assertThat(lab.api().cluster().epoch()).isEqualTo(before.epoch());
-            assertThat(lab.api().verify().holds()).isTrue();
-            assertThat(NODES.resolve(primary.instance().value()).resolve("agent/agent.log"))
-                    .content()
-                    .as("the instance's directory is a mount point, with root's lost+found")
-                    .doesNotContain("cannot rotate a log file");
-
-            primary.crash();
-            assertThat(time.await(LIMIT, () -> isServed(lab)))
-                    .as("a failover after the upgrade")
-                    .isTrue();
         }
+    }
+
+    private void upgradeWhileClientsWrite(Lab lab) throws Exception {
+        var primary = lab.hosts().getFirst();
+        try (var connection = ServiceClients.connect(url(primary, POSTGRES), lab.login());
+                var statement = connection.createStatement()) {
+            statement.execute("create table seen (at timestamptz default now())");
+        }
+        assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
+        var started = postmasterStartTimes(lab);
+        var before = lab.api().cluster();
+        assertThat(lab.hosts()).noneMatch(UpgradeSystemIT::isUpgraded);
+
+        try (var direct = new ServiceClients(url(primary, POSTGRES), ServiceClients.WRITE, 4);
+                var pooled = new ServiceClients(url(lab.hosts().getLast(), POOLED_PRIMARY), ServiceClients.WRITE, 4)) {
+            awaitWrites(primary, direct, pooled);
+
+            assertThat(upgrade(lab))
+                    .as("agents being replaced at the same time")
+                    .isEqualTo(1);
+
+            time.rest(AFTERWARDS);
+            awaitWrites(primary, direct, pooled);
+            assertThat(direct.failures()).isEmpty();
+            assertThat(pooled.failures()).isEmpty();
+        }
+
+        assertThat(postmasterStartTimes(lab)).isEqualTo(started);
+        assertThat(lab.api().cluster().leader()).isEqualTo(before.leader());
+        assertThat(lab.api().cluster().epoch()).isEqualTo(before.epoch());
+        assertThat(lab.api().verify().holds()).isTrue();
+        assertThat(NODES.resolve(primary.instance().value()).resolve("agent/agent.log"))
+                .content()
+                .as("the instance's directory is a mount point, with root's lost+found")
+                .doesNotContain("cannot rotate a log file");
+
+        primary.crash();
+        assertThat(time.await(LIMIT, () -> isServed(lab)))
+                .as("a failover after the upgrade")
+                .isTrue();
     }
 
     /** Returns the largest number of hosts on which an old and a new agent ran at the same moment. */

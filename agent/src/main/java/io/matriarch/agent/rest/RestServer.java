@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -24,18 +26,24 @@ public final class RestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
     private static final int NO_CONTENT_LENGTH = -1;
     private static final int BAD_METHOD = 405;
+    private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
+
+    /** The server that {@link RestHandover} has bound for the agent of this process, until that agent has started. */
+    private static final AtomicReference<RestServer> BOUND_AHEAD = new AtomicReference<>();
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final BiFunction<String, SortedMap<String, String>, Answer> answers;
+    private volatile BiFunction<String, SortedMap<String, String>, Answer> answers = (_, _) -> NOT_READY;
+    private volatile PreviousAnswers previous = PreviousAnswers.NONE;
 
-    private RestServer(HttpServer server, BiFunction<String, SortedMap<String, String>, Answer> answers) {
+    private RestServer(HttpServer server) {
         this.server = server;
-        this.answers = answers;
+        server.setExecutor(threads);
+        server.createContext("/", this::handle);
     }
 
     /**
-     * Binds and serves {@link Answers}.
+     * Binds and serves {@link Answers}, or continues with the server that a {@link RestHandover} has bound to that port.
      *
      * @param port 0 for any free one
      * @param snapshots the newest; empty until the agent has looked
@@ -44,13 +52,17 @@ public final class RestServer implements AutoCloseable {
     public static RestServer start(
             InetAddress address, int port, Supplier<Optional<Snapshot>> snapshots, Inquiry inquiry, Ticker ticker)
             throws IOException {
-        return start(
-                address,
-                port,
-                (path, query) -> snapshots
-                        .get()
-                        .map(seen -> Answers.of(path, query, seen, inquiry, ticker.nanos()))
-                        .orElseGet(() -> Answer.text(Answer.UNAVAILABLE, "")));
+        var wanted = new InetSocketAddress(address, port);
+        var ahead = Optional.ofNullable(BOUND_AHEAD.get())
+                .filter(rest -> rest.server.getAddress().equals(wanted));
+        var rest = ahead.isPresent() ? ahead.get() : bound(wanted);
+        rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
+        if (ahead.isPresent()) {
+            BOUND_AHEAD.set(null);
+        } else {
+            rest.server.start();
+        }
+        return rest;
     }
 
     /**
@@ -60,22 +72,57 @@ public final class RestServer implements AutoCloseable {
      * @throws IOException when the port cannot be had
      */
     public static RestServer forMetrics(InetAddress address, int port, Supplier<String> metrics) throws IOException {
-        return start(
-                address,
-                port,
-                (path, _) -> path.equals("/metrics")
-                        ? Answer.text(Answer.OK, metrics.get())
-                        : Answer.text(Answer.NOT_FOUND, ""));
-    }
-
-    private static RestServer start(
-            InetAddress address, int port, BiFunction<String, SortedMap<String, String>, Answer> answers)
-            throws IOException {
-        var rest = new RestServer(HttpServer.create(new InetSocketAddress(address, port), 0), answers);
-        rest.server.setExecutor(rest.threads);
-        rest.server.createContext("/", rest::handle);
+        var rest = bound(new InetSocketAddress(address, port));
+        rest.answers = (path, _) ->
+                path.equals("/metrics") ? Answer.text(Answer.OK, metrics.get()) : Answer.text(Answer.NOT_FOUND, "");
         rest.server.start();
         return rest;
+    }
+
+    private static RestServer bound(InetSocketAddress address) throws IOException {
+        // HttpServer.create leaks its socket when the port is taken, and callers try again every second.
+        try (var probe = ServerSocketChannel.open()) {
+            probe.bind(address);
+        }
+        return new RestServer(HttpServer.create(address, 0));
+    }
+
+    /** One that serves {@code previous} after {@link #bindAhead}. */
+    static RestServer unbound(PreviousAnswers previous, Ticker ticker) throws IOException {
+        var rest = new RestServer(HttpServer.create());
+        rest.previous = previous;
+        rest.answers = (path, query) -> previous.to(path, query, ticker.nanos()).orElse(NOT_READY);
+        return rest;
+    }
+
+    /** Whether the port was free. */
+    boolean bindAhead(InetSocketAddress address) {
+        try {
+            server.bind(address, 0);
+        } catch (IOException taken) {
+            return false;
+        }
+        server.start();
+        BOUND_AHEAD.set(this);
+        return true;
+    }
+
+    private Answer answer(
+            String path,
+            SortedMap<String, String> query,
+            Supplier<Optional<Snapshot>> snapshots,
+            Inquiry inquiry,
+            Ticker ticker) {
+        // Read before the snapshot: if another request has dropped them, this one sees a snapshot at least as new.
+        var before = previous;
+        var seen = snapshots.get();
+        if (seen.filter(before::areSupersededBy).isPresent()) {
+            before = PreviousAnswers.NONE;
+            previous = before;
+        }
+        return before.to(path, query, ticker.nanos())
+                .or(() -> seen.map(snapshot -> Answers.of(path, query, snapshot, inquiry, ticker.nanos())))
+                .orElse(NOT_READY);
     }
 
     public int port() {
@@ -110,7 +157,7 @@ public final class RestServer implements AutoCloseable {
         exchange.getResponseBody().write(body);
     }
 
-    private static SortedMap<String, String> query(@org.jspecify.annotations.Nullable String raw) {
+    static SortedMap<String, String> query(@org.jspecify.annotations.Nullable String raw) {
         var query = new TreeMap<String, String>();
         if (raw == null) {
             return query;

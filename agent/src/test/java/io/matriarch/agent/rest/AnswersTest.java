@@ -70,7 +70,7 @@ class AnswersTest {
     }
 
     /** Etcd does not answer, and nobody knows since when PostgreSQL runs. */
-    private static final Inquiry NOBODY = inquiry(new TreeMap<>(), Optional.empty());
+    static final Inquiry NOBODY = inquiry(new TreeMap<>(), Optional.empty());
 
     private static Inquiry inquiry(SortedMap<String, String> keys, Optional<Instant> startedAt) {
         return new Inquiry() {
@@ -93,7 +93,7 @@ class AnswersTest {
         };
     }
 
-    private static PostgresReport server(ServerState state, ServerRole role, boolean streaming) {
+    static PostgresReport server(ServerState state, ServerRole role, boolean streaming) {
         var standby = role == ServerRole.STANDBY;
         return new PostgresReport(
                 state,
@@ -118,7 +118,7 @@ class AnswersTest {
                 Optional.empty());
     }
 
-    private static Snapshot snapshot(PostgresReport server, Optional<Long> authorityUntil) {
+    static Snapshot snapshot(PostgresReport server, Optional<Long> authorityUntil) {
         return snapshot(server, authorityUntil, Optional.empty());
     }
 

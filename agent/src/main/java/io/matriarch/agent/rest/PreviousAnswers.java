@@ -1,0 +1,68 @@
+package io.matriarch.agent.rest;
+
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the replaced agent last answered to health checks. Its successor repeats that until it knows better, because a load balancer closes
+ * every session of a server that fails two checks.
+ *
+ * @param statuses HTTP statuses by {@link #key}
+ * @param untilNanos when they expire
+ */
+record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
+
+    static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
+
+    PreviousAnswers {
+        statuses = new TreeMap<>(statuses);
+    }
+
+    /**
+     * Answers that last until {@code latestNanos}, and those of a primary no longer than it may accept writes.
+     *
+     * @param writeDeadlineNanos at which the watchdog process kills the server; absent if it has none or does not answer
+     */
+    static PreviousAnswers of(
+            SortedMap<String, Integer> statuses,
+            long latestNanos,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> writeDeadlineNanos) {
+        var answers = new PreviousAnswers(statuses, latestNanos);
+        if (!answers.passed("/primary")) {
+            return answers;
+        }
+        return writeDeadlineNanos
+                .map(deadline -> deadline - latestNanos < 0 ? new PreviousAnswers(statuses, deadline) : answers)
+                .orElse(NONE);
+    }
+
+    static String key(String path, SortedMap<String, String> query) {
+        return query.isEmpty() ? path : path + "?" + query;
+    }
+
+    /** Empty if that check was not recorded or the answers have expired. */
+    Optional<Answer> to(String path, SortedMap<String, String> query, long nowNanos) {
+        return Optional.ofNullable(statuses.get(key(path, query)))
+                .filter(_ -> nowNanos - untilNanos < 0)
+                .map(status -> Answer.text(status, ""));
+    }
+
+    /** Whether the new agent has seen its server and, where that still has the leader's role, has confirmed the lease. */
+    boolean areSupersededBy(Snapshot seen) {
+        if (seen.server().state() == ServerState.UNKNOWN) {
+            return false;
+        }
+        var awaitsLease = passed("/leader")
+                && seen.isRunning()
+                && seen.server().isWritable() == passed("/primary")
+                && seen.leader().isEmpty()
+                && seen.authorityUntilNanos().isEmpty();
+        return !awaitsLease;
+    }
+
+    private boolean passed(String path) {
+        return statuses.getOrDefault(path, Answer.UNAVAILABLE) == Answer.OK;
+    }
+}
