@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -24,6 +25,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -70,6 +72,11 @@ sealed interface OperationEnd {
                 e.operation().equals(operation)
                         ? Optional.empty()
                         : Optional.of(new Failed("the cluster is being removed"));
+            case ClusterAdopted e ->
+                e.abandoned().contains(operation)
+                        ? Optional.of(new Failed("the journal was older than the cluster; see matriarch events"))
+                        : Optional.empty();
+            case JournalOutdated e -> Optional.empty();
             case BootstrapStarted e -> Optional.empty();
             case ClusterRegistered e -> Optional.empty();
             case ClusterReconfigured e -> Optional.empty();

@@ -29,12 +29,15 @@ public final class Assignments {
         this.state = state;
     }
 
-    /** The assignment of {@code instance}; empty when it has to wait for the first leader. */
+    /** The assignment of {@code instance}; empty when it has to wait for the first leader, or the journal is outdated. */
     public static Optional<Assignment> of(ClusterState state, InstanceId instance) {
         return new Assignments(state).of(instance);
     }
 
     private Optional<Assignment> of(InstanceId id) {
+        if (state.isOutdated()) {
+            return Optional.empty();
+        }
         if (isLeaving(id)) {
             return Optional.of(new Assignment.Rest(state.epoch()));
         }

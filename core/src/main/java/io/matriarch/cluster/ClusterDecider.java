@@ -69,6 +69,10 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
+        var refusal = AdoptionProgress.refusal(state, command, seen, now);
+        if (refusal.isPresent()) {
+            return refused(refusal.get());
+        }
         return switch (Pausing.guarded(state, command, new ClusterDecider(state, seen, now, ids).decide(command))) {
             case Decision.Accepted(var operation, var events) ->
                 new Decision.Accepted(operation, FirstWrite.superseding(state, events, now));
@@ -164,7 +168,7 @@ public final class ClusterDecider {
         }
         var rollout = rollout(after(events), events);
         var next = after(events);
-        var promotion = Promotion.event(next, seen, now, ids);
+        var promotion = Promotion.event(next, seen, now, ids).filter(_ -> !JournalGap.exists(state, seen));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }

@@ -63,13 +63,16 @@ public final class ClusterReactions {
         return switch (state.lifecycle()) {
             case UNKNOWN, REMOVED -> Reaction.none();
             case LEAVING -> RemovalProgress.react(state, seen, now);
-            case MANAGED -> new ClusterReactions(state, seen, now, ids).react();
+            case MANAGED ->
+                AdoptionProgress.react(state, seen, now)
+                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids).react());
         };
     }
 
     /** Whether nothing is under way: it has a leader, and nothing is waited for or held against it. */
     static boolean isCalm(ClusterState state) {
         return state.lifecycle() == Lifecycle.MANAGED
+                && !state.isOutdated()
                 && state.leader().isPresent()
                 && state.change().isEmpty()
                 && state.suspicion().isEmpty();

@@ -12,8 +12,10 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,9 +30,32 @@ final class InstanceRows {
     private InstanceRows() {}
 
     static List<Row> of(ClusterState state, Observations seen) {
+        var lastReportAt = seen.nodes().values().stream()
+                .flatMap(node -> node.reportedAt().stream())
+                .max(Comparator.naturalOrder());
+        var obstacle = AdoptionProgress.obstacle(state, seen, lastReportAt.orElse(seen.startedAt()));
         return state.instances().values().stream()
                 .map(instance -> row(state, seen, instance))
+                .map(row ->
+                        obstacle.map(why -> unmanaged(state, seen, row, why)).orElse(row))
                 .toList();
+    }
+
+    /** The journal's leader is not to be relied on, so the role follows the leader key. */
+    private static Row unmanaged(ClusterState state, Observations seen, Row row, String why) {
+        var isAttached = seen.node(row.instance()).isAttached();
+        return new Row(
+                row.instance(),
+                row.host(),
+                row.port(),
+                role(state, seen.isHeldBy(row.instance())),
+                isAttached ? "unmanaged" : row.state(),
+                row.timeline(),
+                Optional.empty(),
+                row.epoch(),
+                Optional.of(
+                        isAttached ? why : row.note().map(note -> note + "; ").orElse("") + why),
+                row.advice());
     }
 
     /** The repositories of backups, by the instance that has seen them. */
@@ -65,7 +90,7 @@ final class InstanceRows {
                 instance.id(),
                 instance.spec().address(),
                 state.settings().port(),
-                role(state, leads),
+                role(state, leads || isToBeFirstLeader(state, instance)),
                 word(state, seen, instance, node),
                 node.postgres().flatMap(PostgresReport::timeline),
                 leads ? Optional.of(0L) : lag(state, seen, node),
@@ -80,6 +105,13 @@ final class InstanceRows {
                         .filter(trouble -> trouble.startsWith(AgentReport.ADVICE))
                         .map(trouble -> trouble.substring(AgentReport.ADVICE.length()))
                         .toList());
+    }
+
+    private static boolean isToBeFirstLeader(ClusterState state, InstanceState instance) {
+        return state.leader().isEmpty()
+                && state.change()
+                        .map(change -> change.subject().equals(instance.id()))
+                        .orElse(instance.spec().role() == DeclaredRole.PRIMARY);
     }
 
     /** What sets it apart from others that are well. */
@@ -118,6 +150,13 @@ final class InstanceRows {
         }
         if (Streaming.isConfirmed(state, seen, instance.id()) || followsUpstream(state, instance.id(), node)) {
             return "streaming";
+        }
+        // A running leader counts as ready, which it is only once the bootstrap is recorded.
+        if (isToBeFirstLeader(state, instance)
+                && node.postgres()
+                        .filter(server -> server.state() == PostgresReport.ServerState.RUNNING)
+                        .isPresent()) {
+            return "starting";
         }
         if (Streaming.isCatchingUpLate(state, seen, instance)) {
             return "delayed";

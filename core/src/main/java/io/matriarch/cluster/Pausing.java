@@ -43,7 +43,10 @@ final class Pausing {
 
     static Decision guarded(ClusterState state, ClusterCommand command, Decision decision) {
         var changes = decision instanceof Decision.Accepted(var _, var events) && !events.isEmpty();
-        return changes && state.handsOff().isPresent() && !(command instanceof ClusterCommand.Resume)
+        return changes
+                        && state.handsOff().isPresent()
+                        && !state.isOutdated()
+                        && !(command instanceof ClusterCommand.Resume)
                 ? new Decision.Refused(
                         new Refusal.NotReady(state.name(), "it is paused with --hands-off; resume it first"))
                 : decision;

@@ -14,6 +14,10 @@ final class RemovalProgress {
 
     static Reaction react(ClusterState state, Observations seen, Instant now) {
         var removal = state.removal().orElseThrow();
+        if (JournalGap.needsInventory(state, seen)) {
+            // Nothing is sent to the agents: what runs on these hosts may be a later cluster of the same name.
+            return Reaction.of(new ClusterRemoved(removal.operation(), false, now));
+        }
         var done = state.instances().keySet().stream().allMatch(id -> isLetGo(removal, seen.node(id), now));
         return done ? Reaction.of(new ClusterRemoved(removal.operation(), removal.deleteData(), now)) : Reaction.none();
     }

@@ -4,11 +4,14 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,13 +24,32 @@ import java.util.function.UnaryOperator;
  * @param key what etcd last said of the leader key
  * @param keySince since when it has said so
  * @param recordedEpoch the highest epoch that etcd was ever seen to have recorded
+ * @param applied the last inventory that was applied since {@code startedAt}
  */
 public record Observations(
         Instant startedAt,
         SortedMap<InstanceId, NodeView> nodes,
         LeaderKey key,
         Instant keySince,
-        Epoch recordedEpoch) {
+        Epoch recordedEpoch,
+        Optional<Applied> applied) {
+
+    /** When an inventory was applied, and which instances it declares. */
+    public record Applied(Instant at, List<InstanceId> instances) {
+        public Applied {
+            instances = List.copyOf(instances);
+        }
+    }
+
+    /** Before any inventory is applied. */
+    public Observations(
+            Instant startedAt,
+            SortedMap<InstanceId, NodeView> nodes,
+            LeaderKey key,
+            Instant keySince,
+            Epoch recordedEpoch) {
+        this(startedAt, nodes, key, keySince, recordedEpoch, Optional.empty());
+    }
 
     /** Changed only until it becomes part of one: each report makes new observations, and one copy for each is enough. */
     private static final class Nodes extends TreeMap<InstanceId, NodeView> {
@@ -79,7 +101,7 @@ public record Observations(
     public Observations with(InstanceId instance, UnaryOperator<NodeView> change) {
         var next = new Nodes(nodes);
         next.put(instance, change.apply(node(instance)));
-        return new Observations(startedAt, next, key, keySince, recordedEpoch);
+        return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
     }
 
     public Observations with(Collection<InstanceId> instances, UnaryOperator<NodeView> change) {
@@ -88,18 +110,23 @@ public record Observations(
         }
         var next = new Nodes(nodes);
         instances.forEach(instance -> next.put(instance, change.apply(node(instance))));
-        return new Observations(startedAt, next, key, keySince, recordedEpoch);
+        return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
     }
 
     public Observations without(InstanceId instance) {
         var next = new Nodes(nodes);
         next.remove(instance);
-        return new Observations(startedAt, next, key, keySince, recordedEpoch);
+        return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
     }
 
     public Observations keySeen(LeaderKey seen, Instant at) {
         return new Observations(
-                startedAt, nodes, seen, isSameAnswer(key, seen) ? keySince : at, latest(recordedEpoch, seen));
+                startedAt, nodes, seen, isSameAnswer(key, seen) ? keySince : at, latest(recordedEpoch, seen), applied);
+    }
+
+    public Observations applied(ClusterSpec spec, Instant at) {
+        var declared = spec.instances().stream().map(InstanceSpec::id).toList();
+        return new Observations(startedAt, nodes, key, keySince, recordedEpoch, Optional.of(new Applied(at, declared)));
     }
 
     /** Whose acknowledgements the leader of {@code epoch} may count, when etcd says so and it is the last epoch there. */

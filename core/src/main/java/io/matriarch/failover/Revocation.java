@@ -229,6 +229,10 @@ final class Revocation implements FailoverRule {
                     Evidence.StandbyUnheard _,
                     Evidence.Weighed _,
                     Evidence.Pledged _,
+                    Evidence.EpochRecorded _,
+                    Evidence.InstanceFound _,
+                    Evidence.ConfigurationFound _,
+                    Evidence.InventoryApplied _,
                     Evidence.OrderedByOperator _ -> Testimony.NOTHING;
         };
     }

@@ -66,10 +66,26 @@ public interface LeaderWatch extends AutoCloseable {
          * Nobody holds it; {@code epoch} was the last to be recorded.
          *
          * @param affirmedAt as of {@link Held}
+         * @param lastHolder who acquired {@code epoch}
          */
         record Absent(
-                Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt, Optional<String> ahead)
+                Epoch epoch,
+                long revision,
+                Optional<StoredStandbys> standbys,
+                long affirmedAt,
+                Optional<String> ahead,
+                Optional<String> lastHolder)
                 implements LeaderKey {
+
+            /** Without the last holder. */
+            public Absent(
+                    Epoch epoch,
+                    long revision,
+                    Optional<StoredStandbys> standbys,
+                    long affirmedAt,
+                    Optional<String> ahead) {
+                this(epoch, revision, standbys, affirmedAt, ahead, Optional.empty());
+            }
 
             /** With no replication lag on record. */
             public Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt) {

@@ -138,7 +138,8 @@ class ClusterDeciderTest {
     /** A journal may have been restored from a time before the last changes of leader. */
     @Test
     void ordersAChangeOfLeaderInAnEpochAfterAllThatEtcdHasRecorded() {
-        assertThat(switchover(aCluster().leaderKeyHeldBy(1, new Epoch(7))).epoch())
+        assertThat(switchover(aCluster().leaderKeyHeldBy(1, new Epoch(7)).react())
+                        .epoch())
                 .isEqualTo(new Epoch(8));
     }
 

@@ -136,6 +136,11 @@ final class LeadershipRule {
                         seen.epochRevision(),
                         seen.primaryAhead()))
                 .orElseGet(() -> new LeaderWatch.LeaderKey.Absent(
-                        epoch, seen.revision(), seen.storedStandbys(), seen.epochRevision(), seen.primaryAhead()));
+                        epoch,
+                        seen.revision(),
+                        seen.storedStandbys(),
+                        seen.epochRevision(),
+                        seen.primaryAhead(),
+                        recorded.map(EpochRecord::takenBy).filter(_ -> !epoch.equals(Epoch.NONE))));
     }
 }

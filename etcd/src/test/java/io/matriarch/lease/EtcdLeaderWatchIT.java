@@ -220,7 +220,7 @@ class EtcdLeaderWatchIT {
     }
 
     private boolean absent(long epoch) {
-        return told.get() instanceof LeaderKey.Absent(var recorded, var revision, var standbys, var _, var _)
+        return told.get() instanceof LeaderKey.Absent(var recorded, var revision, var standbys, var _, var _, var _)
                 && recorded.equals(new Epoch(epoch));
     }
 }

@@ -138,7 +138,8 @@ class LeadershipRuleTest {
         assertThat(LeadershipRule.observed(ledBy("pg-test-1", 77, "5 pg-test-1")))
                 .isEqualTo(new LeaderKey.Held("pg-test-1", new Epoch(5), 12, Optional.empty(), AFFIRMED));
         assertThat(LeadershipRule.observed(nobodyLeadsAfter("5 pg-test-1")))
-                .isEqualTo(new LeaderKey.Absent(new Epoch(5), 12, Optional.empty(), AFFIRMED));
+                .isEqualTo(new LeaderKey.Absent(
+                        new Epoch(5), 12, Optional.empty(), AFFIRMED, Optional.empty(), Optional.of("pg-test-1")));
         assertThat(LeadershipRule.observed(nobodyLeads())).isEqualTo(new LeaderKey.Absent(Epoch.NONE, 12));
         assertThat(LeadershipRule.observed(nobodyLeadsAfter("-1 x"))).isInstanceOf(LeaderKey.Unknown.class);
     }

@@ -311,7 +311,8 @@ public final class ClusterActor
 
     private ReplyEffect<ClusterEvent, ClusterState> onAccepted(
             ClusterState state, Execute execute, Decision.Accepted accepted) {
-        if (execute.command() instanceof ClusterCommand.Apply) {
+        if (execute.command() instanceof ClusterCommand.Apply(var spec)) {
+            seen = seen.applied(spec, clock.instant());
             // Somebody may have changed by hand what was declared before. After a restart of ours agents are told
             // anyway.
             crew.remindOfDeclaration();

@@ -155,7 +155,8 @@ final class Crew {
                 Timings.of(state.settings()).lease(),
                 state.former(),
                 state.paused(),
-                state.handsOff().isPresent());
+                state.handsOff().isPresent(),
+                state.replacesUntil());
     }
 
     /** Returns whether nobody has to be told later. */
@@ -186,6 +187,9 @@ final class Crew {
     /** Returns whether it has been told all that the state says. */
     private boolean assign(ClusterState state, Observations seen, InstanceId id) {
         var wanted = Assignments.of(state, id);
+        if (state.isOutdated()) {
+            assignments.remove(id);
+        }
         if (wanted.isEmpty() || fencing.contains(id)) {
             return true;
         }

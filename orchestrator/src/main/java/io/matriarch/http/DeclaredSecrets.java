@@ -92,8 +92,7 @@ final class DeclaredSecrets {
         spec.settings().inside().upstream().ifPresent(upstream -> {
             var owner = Optional.ofNullable(owners.get(upstream.address()));
             owner.ifPresentOrElse(
-                    other -> OF_SERVERS.forEach(
-                            name -> secrets.put(spec.name(), name, secrets.getOrCreate(other, name))),
+                    other -> copyPasswords(other, spec.name()),
                     () -> declared.ownPasswords()
                             .forEach((name, password) -> secrets.put(spec.name(), name, password)));
         });
@@ -114,6 +113,13 @@ final class DeclaredSecrets {
                                 SecretNames.BACKUP_CIPHER,
                                 declared.backupSecrets().cipher())));
         return new ClusterSpec(spec.name(), settings.withPeriphery(around.withBackups(backups)), spec.instances());
+    }
+
+    /** Passwords that were read from the hosts are kept: those of the upstream may have been lost with the same journal. */
+    private void copyPasswords(ClusterName upstream, ClusterName standby) {
+        if (secrets.get(standby, SecretNames.FROM_HOSTS).isEmpty()) {
+            OF_SERVERS.forEach(name -> secrets.put(standby, name, secrets.getOrCreate(upstream, name)));
+        }
     }
 
     private RoleSpec keep(DeclaredCluster declared, RoleSpec role) {

@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param former the system of the cluster that had this name before, whose data were deleted
  * @param paused whether no failover is decided for now
  * @param handsOff whether its agent is to start and reconfigure nothing
+ * @param replacesUntil a configuration on the host that was issued up to then may be replaced, even if this journal has not issued it
  */
 public record NodeProfile(
         InstanceId instance,
@@ -26,7 +28,21 @@ public record NodeProfile(
         LeaseTimings lease,
         Optional<SystemIdentifier> former,
         boolean paused,
-        boolean handsOff) {
+        boolean handsOff,
+        Optional<Instant> replacesUntil) {
+
+    /** Of a cluster that was never adopted. */
+    public NodeProfile(
+            InstanceId instance,
+            NodeAddress address,
+            ClusterSettings settings,
+            List<Member> members,
+            LeaseTimings lease,
+            Optional<SystemIdentifier> former,
+            boolean paused,
+            boolean handsOff) {
+        this(instance, address, settings, members, lease, former, paused, handsOff, Optional.empty());
+    }
 
     /** Outside a pause with hands off. */
     public NodeProfile(

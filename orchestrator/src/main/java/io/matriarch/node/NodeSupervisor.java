@@ -258,6 +258,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     private void onConfigure(NodeProfile changed) {
         var moved = !changed.address().equals(profile.address());
+        if (!changed.replacesUntil().equals(profile.replacesUntil())) {
+            // They came from an outdated journal.
+            assignment = Optional.empty();
+            works.clear();
+        }
         profile = changed;
         switch (state) {
             case State.Attached attached when !moved -> attached.link().configure(profile);

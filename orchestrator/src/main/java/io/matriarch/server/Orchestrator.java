@@ -28,6 +28,7 @@ import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.signpost.OrchestratorTargets;
 import io.matriarch.signpost.SignpostKeeper;
+import io.matriarch.ssh.ConfigurationGuard;
 import io.matriarch.ssh.SshConnector;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -89,7 +90,9 @@ public final class Orchestrator implements AutoCloseable {
         var eventLog = new JdbcEventLog(journal.dataSource());
         var secrets = new JdbcSecretStore(journal.dataSource(), SecureChance.system());
         var leaders = keep(new EtcdLeaderWatch(settings.installation().etcd(), Ticker.system()));
-        var connector = keep(new SshConnector(settings.ssh(), settings.installation(), secrets, Ticker.system()));
+        var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system());
+        var connector =
+                keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
         var system = startAkka(settings, journal);
         var chance = RandomGenerator.of("L64X128MixRandom");
         var surroundings = new Surroundings(

@@ -21,13 +21,28 @@ final class AgentConfigs {
 
     private final AgentInstallation installation;
     private final SecretStore secrets;
+    private final ConfigurationGuard guard;
 
-    AgentConfigs(AgentInstallation installation, SecretStore secrets) {
+    AgentConfigs(AgentInstallation installation, SecretStore secrets, ConfigurationGuard guard) {
+        this.guard = guard;
         this.installation = installation;
         this.secrets = secrets;
     }
 
+    ConfigurationGuard guard() {
+        return guard;
+    }
+
     AgentConfig of(NodeProfile profile) {
+        return guard.configuration(profile, declared(profile), false);
+    }
+
+    /** The last configuration of an instance that is being removed. */
+    AgentConfig ofRemoved(NodeProfile profile) {
+        return guard.configuration(profile, declared(profile), true);
+    }
+
+    private AgentConfig declared(NodeProfile profile) {
         var cluster = profile.instance().cluster();
         return new AgentConfig(
                 profile.instance(),

@@ -92,6 +92,10 @@ final class AgentHost {
                 socketIn(answer));
     }
 
+    Optional<HostConfiguration> configuration() throws SshFailure {
+        return HostConfiguration.of(run(RemoteScript.READ_CONFIG, List.of()));
+    }
+
     /** Installs the jar and, where it is needed and runs, the shipped runtime; the result names the Java to use. */
     Survey install(Survey survey) throws SshFailure {
         var installer = new AgentInstaller(session, settings, home, progress);

@@ -64,6 +64,9 @@ record Attachment(
 
     /** @param stoppedAgent until when an agent that a signal has stopped is waited for */
     Attached attach(NodeProfile profile, Deadline stoppedAgent) throws SshFailure, InterruptedException {
+        if (!configs.guard().hasInspected(profile.instance())) {
+            configs.guard().inspect(profile, host.configuration());
+        }
         var survey = host.survey();
         if (survey.agent().isEmpty()) {
             return start(install(survey), profile);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** The scripts that run on nodes, sent over stdin: nothing has to be there but a POSIX shell and the usual tools. */
 enum RemoteScript {
     SURVEY("survey.sh"),
+    READ_CONFIG("read-config.sh"),
     JAR("jar.sh"),
     RUNTIME("runtime.sh"),
     START("launch.sh", "start.sh"),

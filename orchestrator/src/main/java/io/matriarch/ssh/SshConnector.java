@@ -11,6 +11,7 @@ import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.TcpProbe;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,10 +47,25 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
      * @throws java.io.UncheckedIOException when it cannot be read
      */
     public SshConnector(SshSettings settings, AgentInstallation installation, SecretStore secrets, Ticker ticker) {
+        this(
+                settings,
+                installation,
+                secrets,
+                new ConfigurationGuard(secrets, (_, _) -> true, InstantSource.system()),
+                ticker);
+    }
+
+    /** The same with a guard that can read the journal. */
+    public SshConnector(
+            SshSettings settings,
+            AgentInstallation installation,
+            SecretStore secrets,
+            ConfigurationGuard guard,
+            Ticker ticker) {
         this.settings = settings;
         this.installation = installation;
         this.build = AgentBuild.of(installation);
-        this.configs = new AgentConfigs(installation, secrets);
+        this.configs = new AgentConfigs(installation, secrets, guard);
         this.ticker = ticker;
         this.routes = new SshRoutes(settings, threads);
     }

@@ -4,6 +4,7 @@ import io.matriarch.node.NodeConnector.Link;
 import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.ssh.AgentChannel.Inbound;
@@ -156,20 +157,34 @@ final class SshLink implements Link {
     private void listen(AgentChannel channel) throws SshFailure, InterruptedException {
         while (true) {
             switch (channel.receive()) {
-                case Inbound.Said(var message) -> tell(new LinkEvent.Received(message));
+                case Inbound.Said(var message) ->
+                    tell(new LinkEvent.Received(connector.configs().guard().annotated(profile.instance(), message)));
                 case Inbound.Ended(var why) -> throw new SshFailure(Reach.AGENT_UNREACHABLE, why);
                 case Inbound.Broken(var why) -> throw new SshFailure(Reach.HOST_UNREACHABLE, why);
             }
         }
     }
 
+    private void say(AgentChannel channel, NodeProfile current, ToAgent message) throws IOException {
+        if (!connector.configs().guard().allows(current, message)) {
+            return;
+        }
+        if (message instanceof ToAgent.Assign(Assignment.Rest _)) {
+            channel.send(new ToAgent.Configure(connector.configs().ofRemoved(current)));
+        }
+        channel.send(message);
+    }
+
     private void speak(AgentChannel channel) {
+        var current = profile;
         try {
             while (true) {
                 switch (outbound.take()) {
-                    case Outbound.Say(var message) -> channel.send(message);
-                    case Outbound.Configure(var changed) ->
+                    case Outbound.Say(var message) -> say(channel, current, message);
+                    case Outbound.Configure(var changed) -> {
+                        current = changed;
                         channel.send(new ToAgent.Configure(connector.configs().of(changed)));
+                    }
                     case Outbound.End() -> {
                         channel.finish();
                         return;

@@ -4,6 +4,7 @@ import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -26,6 +27,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -162,7 +164,21 @@ public final class EventSentences {
             case CommandRefused e -> "%s refused (%s): %s".formatted(e.command(), e.code(), e.reason());
             case ClusterRemovalStarted e -> "removing the cluster; its data %s".formatted(fate(e.deleteData()));
             case ClusterRemoved e -> "cluster removed; its data %s".formatted(fate(e.dataDeleted()));
+            case JournalOutdated e ->
+                "the journal is older than the cluster; nothing is decided or sent to the agents until the inventory is applied";
+            case ClusterAdopted e -> adopted(e);
         };
+    }
+
+    private static String adopted(ClusterAdopted e) {
+        return "cluster adopted as found: %s is the leader, epoch %s, timeline %s, system identifier %s%s%s"
+                .formatted(
+                        e.leader(),
+                        e.epoch(),
+                        e.timeline(),
+                        e.system(),
+                        e.standbys().isEmpty() ? "" : ", synchronous standbys " + e.standbys(),
+                        e.paused() ? ", paused" : "");
     }
 
     /** What a decision rests on, a line for each fact and each candidate; none for other events. */
@@ -207,6 +223,8 @@ public final class EventSentences {
             case CommandRefused e -> List.of();
             case ClusterRemovalStarted e -> List.of();
             case ClusterRemoved e -> List.of();
+            case JournalOutdated e -> details(e.evidence(), List.of());
+            case ClusterAdopted e -> details(e.evidence(), List.of());
         };
     }
 

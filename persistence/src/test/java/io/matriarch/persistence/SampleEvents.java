@@ -6,6 +6,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -28,6 +29,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -187,8 +189,43 @@ public final class SampleEvents {
                         new UpstreamSpec(new NodeAddress("10.20.0.11"), 5432),
                         "pg_upstream is not declared any more",
                         at(32)),
+                new JournalOutdated(
+                        List.of(new Evidence.ConfigurationFound(ONE, at(30), List.of("paused"), at(31))), at(31)),
+                adoption(),
                 new ClusterRemovalStarted(operation(7), false, at(31)),
                 new ClusterRemoved(operation(7), false, at(32)));
+    }
+
+    private static ClusterAdopted adoption() {
+        var epoch = new Epoch(7);
+        var system = new SystemIdentifier("7268616322854375442");
+        var timeline = new Timeline(6);
+        return new ClusterAdopted(
+                ONE,
+                epoch,
+                epoch.next(),
+                system,
+                timeline,
+                Optional.of(new Timeline(8)),
+                StandbySet.of(List.of(TWO)),
+                List.of(TWO),
+                Optional.empty(),
+                true,
+                false,
+                List.of(operation(6)),
+                Optional.of(at(31)),
+                List.of(
+                        new Evidence.EpochRecorded(epoch, Optional.of(ONE.value()), SECOND, at(31)),
+                        new Evidence.InstanceFound(
+                                ONE,
+                                epoch,
+                                "running as primary",
+                                Optional.of(system),
+                                Optional.of(timeline),
+                                Optional.of(Lsn.parse("0/5000000")),
+                                at(31)),
+                        new Evidence.InventoryApplied(at(31))),
+                at(31));
     }
 
     /** A failover of quorum mode, with all that a failover without it has not. */

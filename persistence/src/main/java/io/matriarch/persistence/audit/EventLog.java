@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 
 /** The journal as it is read in an audit. Calls block and read the database; not for actors. */
 public interface EventLog {
@@ -21,6 +22,23 @@ public interface EventLog {
 
     /** The state after the last event that happened at or before {@code time}. */
     StateAt at(ClusterName cluster, Instant time);
+
+    /** Whether the state after any event satisfies {@code condition}. */
+    default boolean anyState(ClusterName cluster, Predicate<ClusterState> condition) {
+        var pageSize = 500;
+        var state = ClusterState.unknown(cluster);
+        for (var page = read(cluster, 1, pageSize);
+                !page.isEmpty();
+                page = read(cluster, page.getLast().sequence() + 1, pageSize)) {
+            for (var entry : page) {
+                state = state.evolve(entry.event());
+                if (condition.test(state)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
 
     /** An event with its number. */
     record Entry(long sequence, ClusterEvent event) {}

@@ -2,6 +2,7 @@ package io.matriarch.persistence.projection;
 
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -24,6 +25,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -117,6 +119,8 @@ public final class EventTags {
             case CommandRefused e -> ADMINISTRATION;
             case ClusterRemovalStarted e -> ADMINISTRATION;
             case ClusterRemoved e -> ADMINISTRATION;
+            case JournalOutdated e -> ADMINISTRATION;
+            case ClusterAdopted e -> ADMINISTRATION;
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.persistence.secret;
 
 import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 
 /** Under which names a cluster's declared secrets are kept: who writes them is not who reads them. */
@@ -12,7 +13,15 @@ public final class SecretNames {
     /** The passphrase of its encrypted backups. */
     public static final String BACKUP_CIPHER = "backup/cipher";
 
+    /** Present where the system passwords were read from a host, and names its instance; no secret. */
+    public static final String FROM_HOSTS = "from-hosts";
+
     private SecretNames() {}
+
+    /** The time and digest of the last configuration that was issued to an instance. */
+    public static String configuration(InstanceId instance) {
+        return "configuration/" + instance.value();
+    }
 
     /** The password of a role. */
     public static String of(RoleName role) {

@@ -4,6 +4,7 @@ import io.matriarch.persistence.evolution.Manifest;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -26,6 +27,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -98,6 +100,8 @@ public final class EventManifests {
         name(CommandRefused.class, "command-refused", 1);
         name(ClusterRemovalStarted.class, "cluster-removal-started", 1);
         name(ClusterRemoved.class, "cluster-removed", 1);
+        name(JournalOutdated.class, "journal-outdated", 1);
+        name(ClusterAdopted.class, "cluster-adopted", 1);
         var nameless = Stream.of(ClusterEvent.class.getPermittedSubclasses())
                 .filter(type -> !byType.containsKey(type))
                 .map(Class::getSimpleName)

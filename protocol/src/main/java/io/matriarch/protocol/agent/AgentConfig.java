@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
  * @param paused whether no failover is decided for now; absent where nobody says so
  * @param etcdAccess by what etcd lets its clients in; absent where it talks to everybody
  * @param handsOff true while the agent is to start and reconfigure nothing; absent otherwise
+ * @param issuedAt when the orchestrator issued it, by which a journal that is older than this file is recognized; absent in files of earlier releases
  */
 public record AgentConfig(
         InstanceId instance,
@@ -49,7 +51,8 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SystemIdentifier> former,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> paused,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdAccess> etcdAccess,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> issuedAt) {
 
     public AgentConfig {
         etcdEndpoints = List.copyOf(etcdEndpoints);
@@ -65,6 +68,69 @@ public record AgentConfig(
 
     public boolean keepsHandsOff() {
         return handsOff.orElse(false);
+    }
+
+    /** The same, issued at {@code time}. */
+    public AgentConfig issued(Instant time) {
+        return new AgentConfig(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                Optional.of(time));
+    }
+
+    /** Not issued yet. */
+    public AgentConfig(
+            InstanceId instance,
+            NodeAddress address,
+            String baseDirectory,
+            Optional<String> binDirectory,
+            List<String> etcdEndpoints,
+            LeaseTimings lease,
+            ClusterSettings settings,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            Optional<BackupSecrets> backupSecrets,
+            Optional<SortedMap<DatabaseName, Secret>> baselines,
+            Optional<SystemIdentifier> former,
+            Optional<Boolean> paused,
+            Optional<EtcdAccess> etcdAccess,
+            Optional<Boolean> handsOff) {
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                Optional.empty());
     }
 
     /** Outside a pause with hands off. */
@@ -124,7 +190,8 @@ public record AgentConfig(
                 former,
                 Optional.of(true),
                 etcdAccess,
-                Optional.of(true));
+                Optional.of(true),
+                issuedAt);
     }
 
     /** Of a cluster whose backups need no secrets. */

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param archive its repository of backups, once it was looked at
  * @param probe on a synchronous standby that receives nothing, whether the primary's host answers
  * @param awaitsFirstWrite on a primary, its epoch as long as no heartbeat write has been acknowledged in it
+ * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when it connected
  */
 public record AgentReport(
         long sequence,
@@ -44,7 +45,8 @@ public record AgentReport(
         Optional<Appeal> appeal,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveReport> archive,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostProbe> probe,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NewerConfiguration> newerConfiguration) {
 
     /** Begins an entry of {@code troubles} that is no fault: {@code apply} shows it, {@code list} does not. */
     public static final String ADVICE = "advice: ";
@@ -55,6 +57,44 @@ public record AgentReport(
     public AgentReport {
         outcomes = List.copyOf(outcomes);
         troubles = List.copyOf(troubles);
+    }
+
+    /** As an agent sends it. */
+    public AgentReport(
+            long sequence,
+            InstanceId instance,
+            Epoch accepted,
+            PostgresReport postgres,
+            Optional<Epoch> heldEpoch,
+            Duration authority,
+            Optional<Activity> activity,
+            List<Outcome> outcomes,
+            Optional<String> obstacle,
+            Optional<Epoch> pledged,
+            Optional<Ailment> ailment,
+            List<String> troubles,
+            Optional<Appeal> appeal,
+            Optional<ArchiveReport> archive,
+            Optional<HostProbe> probe,
+            Optional<Epoch> awaitsFirstWrite) {
+        this(
+                sequence,
+                instance,
+                accepted,
+                postgres,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                probe,
+                awaitsFirstWrite,
+                Optional.empty());
     }
 
     /** Without a probe, and not waiting for a first write. */
@@ -94,6 +134,15 @@ public record AgentReport(
 
     /** The same report with another observation of the server. */
     public AgentReport with(PostgresReport server) {
+        return with(server, newerConfiguration);
+    }
+
+    /** The same report with what the orchestrator has found. */
+    public AgentReport with(NewerConfiguration found) {
+        return with(postgres, Optional.of(found));
+    }
+
+    private AgentReport with(PostgresReport server, Optional<NewerConfiguration> found) {
         return new AgentReport(
                 sequence,
                 instance,
@@ -110,7 +159,8 @@ public record AgentReport(
                 appeal,
                 archive,
                 probe,
-                awaitsFirstWrite);
+                awaitsFirstWrite,
+                found);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -259,6 +309,7 @@ public record AgentReport(
                 && archive.equals(other.archive)
                 && probe.equals(other.probe)
                 && awaitsFirstWrite.equals(other.awaitsFirstWrite)
+                && newerConfiguration.equals(other.newerConfiguration)
                 && postgres.saysTheSameAs(other.postgres);
     }
 

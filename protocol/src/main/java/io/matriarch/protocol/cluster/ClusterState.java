@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param upstream whom the leader follows in a standby cluster; absent once it was decided that the cluster accepts writes of its own
  * @param spentTimeline the highest timeline number that a server may have taken, while that is above the leader's ({@link TimelineNumbers})
  * @param handsOff true during a pause in which agents start and reconfigure nothing; absent otherwise
+ * @param adoption set where the journal was found to be older than the cluster
  */
 public record ClusterState(
         ClusterName name,
@@ -53,7 +54,50 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Rollout> rollout,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption) {
+
+    /** One whose journal was never outdated. */
+    public ClusterState(
+            ClusterName name,
+            Lifecycle lifecycle,
+            ClusterSettings settings,
+            SortedMap<InstanceId, InstanceState> instances,
+            Epoch epoch,
+            Optional<Leadership> leader,
+            Optional<LeadershipChange> change,
+            Optional<Suspicion> suspicion,
+            Optional<Standstill> standstill,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<SystemIdentifier> former,
+            Optional<Removal> removal,
+            StandbySet standbys,
+            Optional<Rollout> rollout,
+            Optional<UpstreamSpec> upstream,
+            Optional<Timeline> spentTimeline,
+            Optional<Boolean> handsOff) {
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                spentTimeline,
+                handsOff,
+                Optional.empty());
+    }
 
     /** One in which no timeline number above the leader's is spent. */
     public ClusterState(
@@ -192,6 +236,17 @@ public record ClusterState(
                         removal.map(Removal::startedAt))
                 .flatMap(Optional::stream);
         return Stream.concat(works, changes).max(Instant::compareTo).orElse(Instant.MIN);
+    }
+
+    /** Whether the journal is known to be older than the cluster: then nothing may be derived from it for the agents. */
+    @JsonIgnore
+    public boolean isOutdated() {
+        return adoption.filter(Adoption::pending).isPresent();
+    }
+
+    /** As {@link Adoption#replacesUntil}. */
+    public Optional<Instant> replacesUntil() {
+        return adoption.flatMap(Adoption::replacesUntil);
     }
 
     /** Whether {@code id} leads by the last completed change. */

@@ -2,6 +2,7 @@ package io.matriarch.protocol.cluster;
 
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -24,6 +25,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -148,6 +150,8 @@ final class Evolution {
             case CommandRefused e -> state;
             case ClusterRemovalStarted e -> onRemovalStarted(state, e);
             case ClusterRemoved e -> state.but().lifecycle(Lifecycle.REMOVED).build();
+            case JournalOutdated e -> Adoption.onOutdated(state);
+            case ClusterAdopted e -> Adoption.onAdopted(state, e);
         };
     }
 
@@ -159,6 +163,7 @@ final class Evolution {
                 .settings(e.settings())
                 .upstream(e.settings().inside().upstream())
                 .epoch(state.epoch())
+                .adoption(Adoption.keptFrom(state))
                 .former(state.removal()
                         .filter(Removal::deleteData)
                         .flatMap(_ -> state.system())

@@ -32,6 +32,7 @@ final class StateBuilder {
     private Optional<Rollout> rollout;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
+    private Optional<Adoption> adoption;
 
     StateBuilder(ClusterState from) {
         name = from.name();
@@ -52,6 +53,7 @@ final class StateBuilder {
         rollout = from.rollout();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
+        adoption = from.adoption();
     }
 
     StateBuilder lifecycle(Lifecycle next) {
@@ -204,6 +206,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder adoption(Optional<Adoption> next) {
+        adoption = next;
+        return this;
+    }
+
     ClusterState build() {
         return new ClusterState(
                 name,
@@ -223,6 +230,7 @@ final class StateBuilder {
                 rollout,
                 upstream,
                 spentTimeline,
-                handsOff);
+                handsOff,
+                adoption);
     }
 }

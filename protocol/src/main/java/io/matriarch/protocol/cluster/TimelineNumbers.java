@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.id.Timeline;
@@ -31,7 +32,7 @@ public final class TimelineNumbers {
 
     /** {@code next}, which {@code event} has made of {@code before}, with the numbers that are spent by then. */
     static ClusterState after(ClusterState before, ClusterEvent event, ClusterState next) {
-        if (next.leader().isEmpty()) {
+        if (next.leader().isEmpty() || event instanceof ClusterAdopted) {
             return next;
         }
         var highest = highest(before) + (spendsANumber(before, next) ? 1 : 0);

@@ -44,7 +44,9 @@ public sealed interface ClusterEvent
                 ClusterResumed,
                 CommandRefused,
                 ClusterRemovalStarted,
-                ClusterRemoved {
+                ClusterRemoved,
+                JournalOutdated,
+                ClusterAdopted {
 
     /** When it happened, by the clock of the orchestrator that wrote it. */
     Instant at();

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** One fact on which a decision rests, and when it was seen. "Unreachable" is such a fact; "down" never is. */
@@ -24,7 +27,11 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = Evidence.Weighed.class, name = "weighed"),
     @JsonSubTypes.Type(value = Evidence.Pledged.class, name = "pledged"),
     @JsonSubTypes.Type(value = Evidence.FencedOverSsh.class, name = "fenced-over-ssh"),
-    @JsonSubTypes.Type(value = Evidence.OrderedByOperator.class, name = "ordered-by-operator")
+    @JsonSubTypes.Type(value = Evidence.OrderedByOperator.class, name = "ordered-by-operator"),
+    @JsonSubTypes.Type(value = Evidence.EpochRecorded.class, name = "epoch-recorded"),
+    @JsonSubTypes.Type(value = Evidence.InstanceFound.class, name = "instance-found"),
+    @JsonSubTypes.Type(value = Evidence.ConfigurationFound.class, name = "configuration-found"),
+    @JsonSubTypes.Type(value = Evidence.InventoryApplied.class, name = "inventory-applied")
 })
 public sealed interface Evidence {
 
@@ -149,6 +156,67 @@ public sealed interface Evidence {
         @Override
         public String sentence() {
             return "PostgreSQL on %s was killed over SSH and all of its processes have exited".formatted(instance);
+        }
+    }
+
+    /** The last epoch in etcd and who acquired it, beside the highest that the journal knew. */
+    record EpochRecorded(Epoch epoch, Optional<String> acquiredBy, Epoch inJournal, Instant seenAt)
+            implements Evidence {
+        @Override
+        public String sentence() {
+            return "etcd records epoch %s%s; the journal ends at epoch %s"
+                    .formatted(
+                            epoch, acquiredBy.map(", acquired by %s"::formatted).orElse(""), inJournal);
+        }
+    }
+
+    /**
+     * An agent's report at an adoption.
+     *
+     * @param postgres state and role of its server, such as {@code running as primary}
+     */
+    record InstanceFound(
+            InstanceId instance,
+            Epoch accepted,
+            String postgres,
+            Optional<SystemIdentifier> system,
+            Optional<Timeline> timeline,
+            Optional<Lsn> position,
+            Instant seenAt)
+            implements Evidence {
+        @Override
+        public String sentence() {
+            return "the agent of %s has accepted epoch %s; PostgreSQL is %s%s%s%s"
+                    .formatted(
+                            instance,
+                            accepted,
+                            postgres,
+                            system.map(", system identifier %s"::formatted).orElse(""),
+                            timeline.map(", timeline %s"::formatted).orElse(""),
+                            position.map(", WAL up to %s"::formatted).orElse(""));
+        }
+    }
+
+    /** A host has an agent configuration that this journal has not issued. */
+    record ConfigurationFound(InstanceId instance, Instant issuedAt, List<String> differences, Instant seenAt)
+            implements Evidence {
+
+        public ConfigurationFound {
+            differences = List.copyOf(differences);
+        }
+
+        @Override
+        public String sentence() {
+            return "the host of %s has a configuration of %s that this journal has not issued%s"
+                    .formatted(instance, issuedAt, differences.isEmpty() ? "" : ": " + String.join("; ", differences));
+        }
+    }
+
+    /** An operator has applied an inventory to this orchestrator. */
+    record InventoryApplied(Instant seenAt) implements Evidence {
+        @Override
+        public String sentence() {
+            return "an operator applied the inventory at " + seenAt;
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.protocol.cluster;
 
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -24,6 +25,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
@@ -215,6 +217,24 @@ final class RandomEvents {
                         "no upstream any more",
                         d.at());
             case 38 -> new LeaderPromoted(d.operationId(), d.epochOf(), d.id(), d.timeline(), d.at());
+            case 39 -> new JournalOutdated(List.of(), d.at());
+            case 40 ->
+                new ClusterAdopted(
+                        d.id(),
+                        d.epochOf(),
+                        d.epochOf(),
+                        new SystemIdentifier("1"),
+                        d.timeline(),
+                        Optional.empty(),
+                        StandbySet.NONE,
+                        List.of(d.otherId()),
+                        Optional.empty(),
+                        false,
+                        false,
+                        List.of(),
+                        Optional.of(d.at()),
+                        List.of(),
+                        d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

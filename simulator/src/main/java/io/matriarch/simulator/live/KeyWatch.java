@@ -34,7 +34,7 @@ final class KeyWatch implements AutoCloseable {
                 }
                 held = Optional.of(now);
             }
-            case LeaderKey.Absent(var _, var revision, var _, var _, var _) -> {
+            case LeaderKey.Absent(var _, var revision, var _, var _, var _, var _) -> {
                 held.ifPresent(before -> observations.ifPresent(
                         all -> all.note(new Happening.KeyGone(before.holder(), "released or expired", revision))));
                 held = Optional.empty();

@@ -28,7 +28,9 @@ class VirtualLeaderWatchTest {
 
         world.release(world.first, held);
         world.pass(SOON);
-        assertThat(world.told.getLast()).isEqualTo(new LeaderKey.Absent(new Epoch(1), 3, Optional.empty(), 2));
+        assertThat(world.told.getLast())
+                .isEqualTo(new LeaderKey.Absent(
+                        new Epoch(1), 3, Optional.empty(), 2, Optional.empty(), Optional.of("pg-test-1")));
     }
 
     @Test

@@ -1,0 +1,196 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.event.JournalOutdated;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Brings a journal that is older than its cluster up to date (docs/journal.md). It changes nothing on any host: the instance that acquired
+ * the leader key last is recorded as the leader, in the epoch that it already has. If that instance has failed, the failover policy replaces
+ * it afterwards, by its usual rules.
+ */
+final class AdoptionProgress {
+
+    private sealed interface Step {
+        /** The journal is up to date, or there is no data to adopt. */
+        record NotNeeded() implements Step {}
+
+        record Wait(String reason) implements Step {}
+
+        record Persist(List<ClusterEvent> events) implements Step {}
+    }
+
+    private final ClusterState state;
+    private final Observations seen;
+    private final Instant now;
+    private final FoundCluster found;
+
+    private AdoptionProgress(ClusterState state, Observations seen, Instant now) {
+        this.state = state;
+        this.seen = seen;
+        this.now = now;
+        this.found = new FoundCluster(state, seen, now);
+    }
+
+    /** What takes the place of all other reactions; empty where the journal can be relied on. */
+    static Optional<Reaction> react(ClusterState state, Observations seen, Instant now) {
+        return switch (step(state, seen, now)) {
+            case Step.NotNeeded _ -> Optional.empty();
+            case Step.Wait _ -> Optional.of(Reaction.none());
+            case Step.Persist(var events) -> Optional.of(new Reaction(events, new TreeSet<>()));
+        };
+    }
+
+    /** Why the cluster is not managed now, for people; empty where it is. */
+    static Optional<String> obstacle(ClusterState state, Observations seen, Instant now) {
+        var what = state.leader().isPresent() || state.isOutdated()
+                ? "the journal is older than the cluster"
+                : "a cluster of this name has run before";
+        return switch (step(state, seen, now)) {
+            case Step.NotNeeded _ -> Optional.empty();
+            case Step.Wait(var reason) -> Optional.of(what + ": " + reason);
+            case Step.Persist _ -> Optional.of(what + ": adopting it");
+        };
+    }
+
+    /** Until the adoption only {@code apply} is accepted, and the removal of a cluster in which no server runs. */
+    static Optional<Refusal> refusal(ClusterState state, ClusterCommand command, Observations seen, Instant now) {
+        var isAllowed = command instanceof ClusterCommand.Apply
+                || (command instanceof ClusterCommand.RemoveCluster remove && isHarmless(remove, state, seen));
+        return isAllowed
+                ? Optional.empty()
+                : obstacle(state, seen, now).map(why -> new Refusal.NotReady(state.name(), why));
+    }
+
+    private static boolean isHarmless(ClusterCommand.RemoveCluster remove, ClusterState state, Observations seen) {
+        return !remove.deleteData()
+                && state.instances().keySet().stream()
+                        .flatMap(id -> seen.node(id).postgres().stream())
+                        .allMatch(PostgresReport::isStopped);
+    }
+
+    private static Step step(ClusterState state, Observations seen, Instant now) {
+        return state.lifecycle() == Lifecycle.MANAGED && JournalGap.exists(state, seen)
+                ? new AdoptionProgress(state, seen, now).step()
+                : new Step.NotNeeded();
+    }
+
+    private Step step() {
+        var newer = JournalGap.newerConfiguration(state, seen);
+        if (newer.isPresent() && !state.isOutdated()) {
+            return persist(new JournalOutdated(List.of(found.evidenceOf(newer.get())), now));
+        }
+        if (state.isOutdated() && seen.applied().isEmpty()) {
+            return new Step.Wait(
+                    "automatic failover is suspended until you run `matriarch apply` with the current inventory");
+        }
+        if (seen.key() instanceof LeaderKey.Unknown(var why)) {
+            return new Step.Wait("waiting for etcd: " + why);
+        }
+        var silent = state.instances().keySet().stream()
+                .filter(id -> found.report(id).isEmpty())
+                .toList();
+        if (silent.size() == state.instances().size() || (!silent.isEmpty() && !hasWaitedForReports())) {
+            return waitFor(silent);
+        }
+        var members = newer.map(this::membershipChanges).orElse(List.of());
+        if (!members.isEmpty()) {
+            return new Step.Persist(members);
+        }
+        if (found.reports().allMatch(report -> report.postgres().system().isEmpty())) {
+            return withoutData(silent);
+        }
+        return found.leader()
+                .map(this::adopt)
+                .orElseGet(() -> new Step.Wait(
+                        "neither etcd nor an agent names an instance of this cluster as the last primary"));
+    }
+
+    /** Counted from the first connection, or from when an instance was last added. */
+    private boolean hasWaitedForReports() {
+        var since = Stream.concat(
+                        seen.attachedSince().stream(),
+                        state.instances().values().stream().map(InstanceState::since))
+                .max(Comparator.naturalOrder())
+                .orElse(now);
+        return !now.isBefore(since.plus(Timings.of(state.settings()).tolerance()));
+    }
+
+    /** An instance is dropped only if neither the hosts nor the inventory know it: it was removed after the journal's last event. */
+    private List<ClusterEvent> membershipChanges(NewerConfiguration newer) {
+        var declared = seen.applied().map(Observations.Applied::instances).orElse(List.of());
+        var events = new ArrayList<ClusterEvent>();
+        for (var id : state.instances().keySet()) {
+            if (!declared.contains(id) && Member.of(id, newer.members()).isEmpty()) {
+                events.add(new InstanceRemoved(id, false, now));
+            }
+        }
+        for (var member : newer.members()) {
+            if (state.instance(member.instance()).isEmpty()) {
+                var role = member.declared().orElse(DeclaredRole.REPLICA);
+                events.add(new InstanceAdded(
+                        new InstanceSpec(member.instance(), member.address(), role, member.tags()), now));
+            }
+        }
+        return events;
+    }
+
+    /** Keys in etcd outlive a removed cluster. A bootstrap may follow them, unless the last primary could still have the data. */
+    private Step withoutData(List<InstanceId> silent) {
+        var lastPrimary = found.leader().map(FoundCluster.Claim::instance).filter(silent::contains);
+        if (lastPrimary.isPresent()) {
+            return waitFor(List.of(lastPrimary.get()));
+        }
+        return state.leader().isEmpty() && !state.isOutdated()
+                ? new Step.NotNeeded()
+                : new Step.Wait("no reachable instance has a data directory");
+    }
+
+    private Step adopt(FoundCluster.Claim leader) {
+        var holder =
+                JournalGap.lastHolder(seen).filter(name -> found.member(name).isEmpty());
+        if (holder.isPresent() && seen.key() instanceof LeaderKey.Held) {
+            return new Step.Wait("the leader key is held by %s, which is not in the inventory".formatted(holder.get()));
+        }
+        var systems = found.systems(leader.instance());
+        if (systems.size() > 1) {
+            return new Step.Wait("the instances have different system identifiers, and the last primary %s reports none"
+                    .formatted(leader.instance()));
+        }
+        return found.timeline(leader.instance(), systems.getFirst())
+                .map(timeline -> persist(found.adopted(leader, systems.getFirst(), timeline)))
+                .orElseGet(() -> new Step.Wait("no instance has reported its timeline yet"));
+    }
+
+    private static Step waitFor(List<InstanceId> silent) {
+        return new Step.Wait("waiting for a report from "
+                + silent.stream().map(InstanceId::value).collect(Collectors.joining(", ")));
+    }
+
+    private static Step persist(ClusterEvent event) {
+        return new Step.Persist(List.of(event));
+    }
+}

@@ -1,0 +1,60 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.Epoch;
+import java.util.Optional;
+
+/** What shows that the journal is older than its cluster. Asked on every report, so it allocates little when nothing does. */
+final class JournalGap {
+
+    private JournalGap() {}
+
+    /** Whether nothing may be decided from {@code state} until the cluster is adopted. */
+    static boolean exists(ClusterState state, Observations seen) {
+        return needsInventory(state, seen) || state.epoch().isBefore(highestEpoch(state, seen));
+    }
+
+    /** Whether the declaration is outdated too, which only {@code apply} can repair. */
+    static boolean needsInventory(ClusterState state, Observations seen) {
+        return state.isOutdated() || newerConfiguration(state, seen).isPresent();
+    }
+
+    /** The newest configuration on the hosts that this journal has neither issued nor replaced. */
+    static Optional<NewerConfiguration> newerConfiguration(ClusterState state, Observations seen) {
+        var newest = Optional.<NewerConfiguration>empty();
+        for (var node : seen.nodes().values()) {
+            var found = node.report().flatMap(AgentReport::newerConfiguration);
+            if (found.isPresent()
+                    && state.replacesUntil().filter(found.get()::isReplacedBy).isEmpty()
+                    && newest.map(NewerConfiguration::issuedAt)
+                            .filter(found.get()::isReplacedBy)
+                            .isEmpty()) {
+                newest = found;
+            }
+        }
+        return newest;
+    }
+
+    /** Of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
+    static Epoch highestEpoch(ClusterState state, Observations seen) {
+        var highest = state.epoch().isBefore(seen.recordedEpoch()) ? seen.recordedEpoch() : state.epoch();
+        for (var node : seen.nodes().values()) {
+            var accepted = node.report().map(AgentReport::accepted).orElse(Epoch.NONE);
+            highest = highest.isBefore(accepted) ? accepted : highest;
+        }
+        return highest;
+    }
+
+    /** Who acquired the last epoch in etcd, whether or not it still holds the leader key. */
+    static Optional<String> lastHolder(Observations seen) {
+        return switch (seen.key()) {
+            case LeaderKey.Held held -> Optional.of(held.holder());
+            case LeaderKey.Absent absent -> absent.lastHolder();
+            case LeaderKey.Unknown _ -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,393 @@
+package io.matriarch.cluster;
+
+import static io.matriarch.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerRole;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.TimelineNumbers;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.ClusterRemoved;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.testing.Scene;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The journal ends at epoch 1 with pg-test-1 as primary, or is empty. The cluster has gone on to epoch 4 and timeline 4. */
+final class AdoptionProgressTest {
+
+    private static final SystemIdentifier SYSTEM = new SystemIdentifier("7268616322854375442");
+    private static final Epoch FOURTH = new Epoch(4);
+    private static final Instant START = Instant.parse("2026-02-01T00:00:00Z");
+
+    private final List<ClusterEvent> recorded = new ArrayList<>();
+    private Instant now = START;
+    private ClusterState state = ClusterState.unknown(Scene.CLUSTER);
+    private Observations seen = Observations.none(now);
+    private Optional<NewerConfiguration> onHosts = Optional.empty();
+
+    @Test
+    void anEmptyJournalTakesTheHolderOfTheLeaderKeyNotTheDeclaredPrimary() {
+        hostsHave(1, 2, 3);
+        apply(Scene.declaration());
+        secondLeads();
+
+        assertThat(recorded).noneMatch(BootstrapStarted.class::isInstance).noneMatch(FailoverStarted.class::isInstance);
+        assertThat(adoption().evidence())
+                .map(Evidence::sentence)
+                .contains(
+                        "etcd records epoch 4, acquired by pg-test-2; the journal ends at epoch 0",
+                        "the leader key is held by pg-test-2 at etcd revision 9");
+        assertThat(Assignments.of(state, instance(2)))
+                .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty()));
+        assertThat(state.replacesUntil()).contains(now);
+    }
+
+    @Test
+    void nothingIsBootstrappedBeforeTheAgentsOfAKnownClusterHaveReported() {
+        apply(Scene.declaration());
+        etcd(held(2, FOURTH));
+        after(Duration.ofMinutes(5));
+
+        assertThat(state.change()).isEmpty();
+        assertThat(InstanceRows.of(state, seen).getFirst().note().orElseThrow())
+                .contains("waiting for a report from pg-test-1");
+    }
+
+    @Test
+    void anEmptyHostIsNotInitializedWhileTheLastPrimaryIsUnreachable() {
+        apply(Scene.declaration());
+        etcd(released(2));
+        empty(1);
+        after(Duration.ofMinutes(5));
+
+        assertThat(state.change()).isEmpty();
+    }
+
+    @Test
+    void keysLeftByARemovedClusterDoNotPreventABootstrap() {
+        apply(Scene.declaration());
+        etcd(released(2));
+        IntStream.rangeClosed(1, 3).forEach(this::empty);
+
+        assertThat(state.change().orElseThrow().epoch()).isEqualTo(new Epoch(5));
+        assertThat(InstanceRows.of(state, seen))
+                .map(ClusterView.Row::role)
+                .containsExactly("leader", "replica", "replica");
+    }
+
+    @Test
+    void aJournalThatLacksOnlyChangesOfLeaderCatchesUpWithoutApply() {
+        oldJournal();
+        secondLeads();
+
+        assertThat(recorded).first().isEqualTo(adoption());
+        assertThat(state.isLedBy(instance(2))).isTrue();
+        assertThat(state.replacesUntil()).isEmpty();
+    }
+
+    @Test
+    void theJournalsPrimaryIsNotReplacedWhileEtcdIsUnreachable() {
+        oldJournal();
+        report(1, FOURTH, ServerRole.STANDBY, 4);
+        report(2, FOURTH, ServerRole.PRIMARY, 4);
+        report(3, FOURTH, ServerRole.STANDBY, 4);
+        after(Duration.ofMinutes(5));
+
+        assertThat(recorded).isEmpty();
+    }
+
+    @Test
+    void aNewerConfigurationStopsEverythingUntilApply() {
+        oldJournal();
+        hostsHave(1, 2, 3);
+        secondLeads();
+        after(Duration.ofHours(1));
+
+        assertThat(recorded).singleElement().isInstanceOf(JournalOutdated.class);
+        assertThat(Assignments.of(state, instance(1))).isEmpty();
+        assertThat(InstanceRows.of(state, seen))
+                .map(row -> row.role() + " " + row.state())
+                .containsExactly("replica unmanaged", "leader unmanaged", "replica unmanaged");
+        assertThat(List.of(
+                        new ClusterCommand.Reinit(instance(2)),
+                        new ClusterCommand.RemoveCluster(false),
+                        new ClusterCommand.Failover(Optional.empty(), true)))
+                .allSatisfy(command -> assertThat(
+                                ((Decision.Refused) decide(command)).refusal().sentence())
+                        .contains("matriarch apply"));
+
+        apply(Scene.declaration());
+
+        assertThat(state.isOutdated()).isFalse();
+        assertThat(state.isLedBy(instance(2))).isTrue();
+        assertThat(recorded).filteredOn(JournalOutdated.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void anApplyBeforeTheFirstReportCounts() {
+        oldJournal();
+        apply(Scene.declaration());
+        hostsHave(1, 2, 3);
+        secondLeads();
+
+        assertThat(state.isLedBy(instance(2))).isTrue();
+    }
+
+    @Test
+    void unfinishedTasksOfTheOldJournalAreNotResumed() {
+        oldJournal();
+        var removal = new OperationId("removal");
+        state = state.evolve(new InstanceTaskStarted(removal, instance(2), TaskKind.REMOVE_WITH_DATA, now));
+        secondLeads();
+
+        assertThat(adoption().abandoned()).containsExactly(removal);
+        assertThat(state.instance(instance(2)).orElseThrow().task()).isEmpty();
+    }
+
+    @Test
+    void anInstanceThatOnlyTheHostsKnowIsKeptAndOneThatOnlyTheJournalKnowsIsDropped() {
+        oldJournal();
+        hostsHave(1, 2, 4);
+        var declared = Scene.declaration();
+        apply(new ClusterSpec(
+                declared.name(), declared.settings(), declared.instances().subList(0, 2)));
+        secondLeads();
+        report(4, FOURTH, ServerRole.STANDBY, 4);
+
+        assertThat(state.instances()).containsOnlyKeys(instance(1), instance(2), instance(4));
+        assertThat(recorded).contains(new InstanceRemoved(instance(3), false, now));
+        assertThat(adoption().replicas()).containsExactly(instance(1), instance(4));
+    }
+
+    @Test
+    void aPauseOnTheHostsStaysInForce() {
+        onHosts = Optional.of(new NewerConfiguration(instance(2), START, members(1, 2, 3), true, true, List.of()));
+        apply(Scene.declaration());
+        secondLeads();
+
+        assertThat(state.paused()).isTrue();
+        assertThat(state.handsOff()).isPresent();
+    }
+
+    @Test
+    void theSynchronousStandbysAreThoseInEtcd() {
+        var declared = Scene.declaration();
+        var standbys = StandbySet.of(List.of(instance(1), instance(3)));
+        apply(new ClusterSpec(
+                declared.name(),
+                declared.settings().withBounds(declared.settings().rto(), 0),
+                declared.instances()));
+        etcd(new LeaderKey.Held(
+                "pg-test-2", FOURTH, 9, Optional.of(new StoredStandbys(StandbyRecord.settled(FOURTH, standbys), 8))));
+        reportsOfEpochFour();
+
+        assertThat(state.standbys()).isEqualTo(standbys);
+    }
+
+    @Test
+    void aPrimaryThatWasLostWithTheJournalIsReplacedByTheUsualFailover() {
+        apply(Scene.declaration());
+        etcd(released(2));
+        for (var second = 0; second < 40 && state.change().isEmpty(); second++) {
+            report(1, FOURTH, ServerRole.STANDBY, 4);
+            report(3, FOURTH, ServerRole.STANDBY, 4);
+            after(Duration.ofSeconds(1));
+        }
+
+        assertThat(adoption().leader()).isEqualTo(instance(2));
+        assertThat(adoption().evidence()).anyMatch(Evidence.AgentUnreachable.class::isInstance);
+        assertThat(state.change().orElseThrow().epoch()).isEqualTo(new Epoch(5));
+        assertThat(TimelineNumbers.reserved(state)).contains(new Timeline(5));
+    }
+
+    @Test
+    void epochsAndTimelinesOfAnUnfinishedFailoverAreNotUsedAgain() {
+        oldJournal();
+        etcd(held(2, FOURTH));
+        report(1, new Epoch(6), ServerRole.STANDBY, 4);
+        report(2, FOURTH, ServerRole.PRIMARY, 4);
+        report(3, FOURTH, ServerRole.STANDBY, 4);
+
+        assertThat(adoption().highestEpoch()).isEqualTo(new Epoch(6));
+        assertThat(state.change().orElseThrow().subject()).isEqualTo(instance(2));
+        assertThat(state.epoch()).isEqualTo(new Epoch(7));
+        assertThat(TimelineNumbers.reserved(state)).contains(new Timeline(7));
+    }
+
+    @Test
+    void aReplicaOnAnEarlierTimelineHasToJoinAgain() {
+        oldJournal();
+        etcd(held(2, FOURTH));
+        report(1, new Epoch(1), ServerRole.STANDBY, 1);
+        report(2, FOURTH, ServerRole.PRIMARY, 4);
+        report(3, FOURTH, ServerRole.STANDBY, 4);
+
+        assertThat(state.instance(instance(1)).orElseThrow().membership()).isEqualTo(Membership.EXPECTED);
+    }
+
+    @Test
+    void aRemovalInTheOldJournalEndsWithoutDeletingData() {
+        oldJournal();
+        var removal = new OperationId("removal");
+        state = state.evolve(new ClusterRemovalStarted(removal, true, now));
+        hostsHave(1, 2, 3);
+        secondLeads();
+
+        assertThat(recorded).containsExactly(new ClusterRemoved(removal, false, now));
+    }
+
+    private void oldJournal() {
+        Scene.historyOfAWellCluster().forEach(event -> state = state.evolve(event));
+    }
+
+    private void hostsHave(int... instances) {
+        onHosts = Optional.of(new NewerConfiguration(
+                instance(2), START.minusSeconds(60), members(instances), false, false, List.of("other settings")));
+    }
+
+    private static List<Member> members(int... instances) {
+        return IntStream.of(instances)
+                .mapToObj(seq -> new Member(instance(seq), new NodeAddress("10.10.10.1" + seq)))
+                .toList();
+    }
+
+    private void secondLeads() {
+        etcd(held(2, FOURTH));
+        reportsOfEpochFour();
+    }
+
+    private void reportsOfEpochFour() {
+        report(1, FOURTH, ServerRole.STANDBY, 4);
+        report(2, FOURTH, ServerRole.PRIMARY, 4);
+        report(3, FOURTH, ServerRole.STANDBY, 4);
+    }
+
+    private static LeaderKey held(int seq, Epoch epoch) {
+        return new LeaderKey.Held(instance(seq).value(), epoch, 9);
+    }
+
+    private static LeaderKey released(int seq) {
+        return new LeaderKey.Absent(
+                FOURTH,
+                9,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.of(instance(seq).value()));
+    }
+
+    private void etcd(LeaderKey key) {
+        seen = seen.keySeen(key, now);
+        react();
+    }
+
+    private void empty(int seq) {
+        report(seq, FOURTH, PostgresReport.of(ServerState.ABSENT));
+    }
+
+    private void report(int seq, Epoch accepted, ServerRole role, int timeline) {
+        var position = Optional.of(Lsn.parse("0/5000000"));
+        report(
+                seq,
+                accepted,
+                new PostgresReport(
+                        ServerState.RUNNING,
+                        Optional.of(role),
+                        Optional.of(SYSTEM),
+                        Optional.of(new Timeline(timeline)),
+                        position,
+                        position,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()));
+    }
+
+    private void report(int seq, Epoch accepted, PostgresReport server) {
+        var held = Optional.of(accepted).filter(_ -> server.isWritable());
+        var plain = new AgentReport(
+                1,
+                instance(seq),
+                accepted,
+                server,
+                held,
+                Duration.ofSeconds(held.isPresent() ? 8 : 0),
+                Optional.empty(),
+                List.of(),
+                Optional.empty());
+        var report = onHosts.map(plain::with).orElse(plain);
+        seen = seen.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
+        react();
+    }
+
+    private Decision decide(ClusterCommand command) {
+        return ClusterDecider.decide(state, command, seen, now, () -> new OperationId("command"));
+    }
+
+    private void apply(ClusterSpec spec) {
+        ((Decision.Accepted) decide(new ClusterCommand.Apply(spec)))
+                .events()
+                .forEach(event -> state = state.evolve(event));
+        seen = seen.applied(spec, now);
+        react();
+    }
+
+    private void after(Duration time) {
+        now = now.plus(time);
+        react();
+    }
+
+    private void react() {
+        for (var step = 0; step < 20; step++) {
+            var events = ClusterReactions.react(state, seen, now, () -> new OperationId("reaction"))
+                    .events();
+            if (events.isEmpty()) {
+                return;
+            }
+            recorded.addAll(events);
+            events.forEach(event -> state = state.evolve(event));
+        }
+        throw new AssertionError("the reactions do not end: " + recorded);
+    }
+
+    private ClusterAdopted adoption() {
+        var adoptions =
+                recorded.stream().filter(ClusterAdopted.class::isInstance).toList();
+        assertThat(adoptions).as("among %s", recorded).hasSize(1);
+        return (ClusterAdopted) adoptions.getFirst();
+    }
+}

@@ -1,0 +1,128 @@
+package io.matriarch.ssh;
+
+import io.matriarch.node.NodeProfile;
+import io.matriarch.persistence.secret.SecretNames;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * Keeps an outdated journal from changing a running cluster (docs/journal.md). Before anything is written to a host, its configuration is
+ * compared with what this journal has issued. If one host of a cluster has a newer one, all links of that cluster only listen, agents keep the
+ * configuration that they have, and every report carries the finding to the cluster actor. That ends with a profile whose
+ * {@link NodeProfile#replacesUntil} covers the finding. Calls block.
+ */
+public final class ConfigurationGuard {
+
+    /** The states that the journal has had. */
+    public interface History {
+        boolean anyMatch(ClusterName cluster, Predicate<ClusterState> condition);
+    }
+
+    private final SecretStore secrets;
+    private final History history;
+    private final IssuedConfigurations issued;
+
+    private final Set<InstanceId> inspected = ConcurrentHashMap.newKeySet();
+    private final Set<ClusterName> passwordsReplaced = ConcurrentHashMap.newKeySet();
+    private final Map<InstanceId, HostConfiguration> newerOnHost = new ConcurrentHashMap<>();
+    private final Map<ClusterName, NewerConfiguration> newestInCluster = new ConcurrentHashMap<>();
+
+    public ConfigurationGuard(SecretStore secrets, History history, InstantSource clock) {
+        this.secrets = secrets;
+        this.history = history;
+        this.issued = new IssuedConfigurations(secrets, clock);
+    }
+
+    /** Once is enough: from then on the host has its configurations from this journal. */
+    boolean hasInspected(InstanceId instance) {
+        return inspected.contains(instance);
+    }
+
+    void inspect(NodeProfile profile, Optional<HostConfiguration> found) {
+        found.filter(host -> host.config().instance().equals(profile.instance()))
+                .filter(host -> !isReplaceable(profile, host))
+                .ifPresent(host -> keep(profile, host));
+        inspected.add(profile.instance());
+    }
+
+    private boolean isReplaceable(NodeProfile profile, HostConfiguration host) {
+        if (covers(profile.replacesUntil(), host)) {
+            return true;
+        }
+        if (host.config().issuedAt().isPresent()) {
+            return covers(issued.lastAt(profile.instance()), host);
+        }
+        // Written by a release that recorded no issues. A host that was down may have missed a change.
+        return hasStoredPasswords(host)
+                && (host.isOf(profile) || history.anyMatch(profile.instance().cluster(), host::isOf));
+    }
+
+    private static boolean covers(Optional<Instant> limit, HostConfiguration host) {
+        return limit.filter(until -> !host.issuedAt().isAfter(until)).isPresent();
+    }
+
+    private boolean hasStoredPasswords(HostConfiguration host) {
+        var cluster = host.config().instance().cluster();
+        return host.systemPasswords().entrySet().stream()
+                .allMatch(password -> secrets.get(cluster, password.getKey()).equals(Optional.of(password.getValue())));
+    }
+
+    /** The passwords are stored before the finding is visible, so no adoption is recorded without them. */
+    private synchronized void keep(NodeProfile profile, HostConfiguration host) {
+        var cluster = profile.instance().cluster();
+        newerOnHost.put(profile.instance(), host);
+        if (covers(Optional.ofNullable(newestInCluster.get(cluster)).map(NewerConfiguration::issuedAt), host)) {
+            return;
+        }
+        var hasOtherPasswords = !hasStoredPasswords(host);
+        host.systemPasswords().forEach((name, password) -> secrets.put(cluster, name, password));
+        secrets.put(
+                cluster, SecretNames.FROM_HOSTS, new Secret(profile.instance().value()));
+        if (hasOtherPasswords) {
+            passwordsReplaced.add(cluster);
+        }
+        newestInCluster.put(cluster, host.newerThan(profile, passwordsReplaced.contains(cluster)));
+    }
+
+    private Optional<NewerConfiguration> finding(NodeProfile profile) {
+        return Optional.ofNullable(newestInCluster.get(profile.instance().cluster()))
+                .filter(newer ->
+                        profile.replacesUntil().filter(newer::isReplacedBy).isEmpty());
+    }
+
+    /** What the host is to have: its own configuration while that is newer, otherwise {@code declared}. */
+    AgentConfig configuration(NodeProfile profile, AgentConfig declared, boolean removed) {
+        return Optional.ofNullable(newerOnHost.get(profile.instance()))
+                .filter(_ -> finding(profile).isPresent())
+                .map(HostConfiguration::config)
+                .orElseGet(() -> issued.issue(declared, profile, removed));
+    }
+
+    boolean allows(NodeProfile profile, ToAgent message) {
+        return message instanceof ToAgent.RequestReport
+                || message instanceof ToAgent.FindDrift
+                || finding(profile).isEmpty();
+    }
+
+    /** Whether a finding is still in force is left to the cluster actor. */
+    FromAgent annotated(InstanceId instance, FromAgent message) {
+        var newer = newestInCluster.get(instance.cluster());
+        return newer != null && message instanceof FromAgent.Reported(var report)
+                ? new FromAgent.Reported(report.with(newer))
+                : message;
+    }
+}

@@ -1,0 +1,55 @@
+package io.matriarch.protocol.cluster;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.event.ClusterAdopted;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Kept by a journal that was once found to be older than its cluster.
+ *
+ * @param pending true from {@link JournalOutdated} until {@link ClusterAdopted}
+ * @param replacesUntil the hosts' configurations issued up to then may be replaced, although this journal has not issued them
+ */
+public record Adoption(
+        boolean pending,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> replacesUntil) {
+
+    static ClusterState onOutdated(ClusterState state) {
+        return state.but()
+                .adoption(Optional.of(new Adoption(true, state.replacesUntil())))
+                .build();
+    }
+
+    /** A rollout starts again, because it restarts only servers that report a pending restart. */
+    static ClusterState onAdopted(ClusterState state, ClusterAdopted e) {
+        var next = state.but()
+                .adoption(ended(e.replacesUntil().or(state::replacesUntil)))
+                .endChange()
+                .trust()
+                .rollout(rollout -> Rollout.begun(rollout.operation(), e.at()))
+                .epoch(e.highestEpoch())
+                .leader(new Leadership(e.leader(), e.epoch(), e.timeline(), e.at(), Optional.empty()))
+                .system(e.system())
+                .spentTimeline(e.spentTimeline())
+                .standbys(e.standbys())
+                .upstream(e.upstream())
+                .paused(e.paused())
+                .handsOff(e.handsOff());
+        for (var id : state.instances().keySet()) {
+            var membership =
+                    id.equals(e.leader()) || e.replicas().contains(id) ? Membership.JOINED : Membership.EXPECTED;
+            next.with(id, instance -> instance.finishTask().become(membership, e.at()));
+        }
+        return next.build();
+    }
+
+    /** What a cluster that is registered again keeps: its hosts may be the same. */
+    static Optional<Adoption> keptFrom(ClusterState removed) {
+        return ended(removed.replacesUntil());
+    }
+
+    private static Optional<Adoption> ended(Optional<Instant> replacesUntil) {
+        return replacesUntil.map(_ -> new Adoption(false, replacesUntil));
+    }
+}
