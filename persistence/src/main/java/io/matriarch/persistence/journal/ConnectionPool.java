@@ -27,6 +27,9 @@ final class ConnectionPool {
     private static final String POSTGRESQL_DURABLE = "SELECT set_config('synchronous_commit', 'on', false)"
             + " WHERE current_setting('synchronous_commit') = 'off'";
 
+    /** An orchestrator that is frozen or cut off in a transaction would keep its row locks, and block the one that takes over. */
+    private static final String POSTGRESQL_IDLE_LIMIT = "SET idle_in_transaction_session_timeout = '10s'";
+
     private ConnectionPool() {}
 
     /**
@@ -64,12 +67,17 @@ final class ConnectionPool {
         var pool = new HikariConfig();
         pool.setJdbcUrl(config.url());
         pool.setDriverClassName("org.postgresql.Driver");
-        pool.setConnectionInitSql(POSTGRESQL_DURABLE);
+        pool.setConnectionInitSql(POSTGRESQL_DURABLE + "; " + POSTGRESQL_IDLE_LIMIT);
+        // Each pooled connection to a lost primary costs this long before it is replaced.
+        pool.setValidationTimeout(Duration.ofSeconds(1).toMillis());
         pool.setMinimumIdle(2);
         pool.addDataSourceProperty("ApplicationName", "matriarch");
-        pool.addDataSourceProperty("connectTimeout", "5");
-        // Longer than Akka's circuit breaker waits, so that a hung server costs a connection and no more.
-        pool.addDataSourceProperty("socketTimeout", "30");
+        pool.addDataSourceProperty("connectTimeout", "2");
+        // With several hosts in the URL: how long the driver remembers that a host was a standby, or unreachable.
+        pool.addDataSourceProperty("hostRecheckSeconds", "3");
+        // As long as Akka's circuit breaker waits. A statement sent to a lost primary occupies a journal thread until
+        // then.
+        pool.addDataSourceProperty("socketTimeout", "10");
         pool.addDataSourceProperty("tcpKeepAlive", "true");
         return pool;
     }

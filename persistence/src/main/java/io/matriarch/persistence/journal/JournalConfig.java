@@ -46,6 +46,11 @@ public record JournalConfig(String url, String user, Secret password) {
         return new JournalConfig(H2_FILE + file, "", new Secret(""));
     }
 
+    /** Whether several orchestrators can use it at once. */
+    public boolean canBeShared() {
+        return kind() == DatabaseKind.POSTGRESQL;
+    }
+
     /** The database product behind the URL. */
     DatabaseKind kind() {
         return url.startsWith(H2_FILE) ? DatabaseKind.H2 : DatabaseKind.POSTGRESQL;

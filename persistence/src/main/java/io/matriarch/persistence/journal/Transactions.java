@@ -30,7 +30,12 @@ public final class Transactions {
                 connection.commit();
                 return result;
             } catch (SQLException | RuntimeException failed) {
-                connection.rollback();
+                try {
+                    connection.rollback();
+                } catch (SQLException broken) {
+                    // "Connection is closed" would hide why it is.
+                    failed.addSuppressed(broken);
+                }
                 throw failed;
             }
         } catch (SQLException failed) {
