@@ -60,7 +60,11 @@ final class ConfigReader {
                 new Cluster(
                         settings.required("cluster.listen", Listen.RULE, Listen::parse),
                         settings.list(
-                                "cluster.seeds", "a list of host:port addresses, such as host:25520", Listen::parse)));
+                                "cluster.seeds", "a list of host:port addresses, such as host:25520", Listen::parse),
+                        settings.required(
+                                "cluster.etcd-namespace",
+                                "a key prefix that starts with a slash, such as /pg/",
+                                text -> SettingReader.matching(text, "/[\\x21-\\x7E]{0,255}"))));
         refuseAnOpenApi(config);
         refuseAJournalThatOthersCannotShare(config);
         return config;

@@ -2,6 +2,7 @@ package io.matriarch.config;
 
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -89,10 +90,16 @@ public record MatriarchConfig(
      * The other orchestrators.
      *
      * @param seeds the same for all; empty when there is one
+     * @param etcdNamespace prefix of the split-brain lease in etcd
      */
-    public record Cluster(Listen listen, List<Listen> seeds) {
+    public record Cluster(Listen listen, List<Listen> seeds, String etcdNamespace) {
         public Cluster {
             seeds = List.copyOf(seeds);
+        }
+
+        /** With the default etcd namespace. */
+        public Cluster(Listen listen, List<Listen> seeds) {
+            this(listen, seeds, ClusterSettings.defaults().namespace());
         }
     }
 }

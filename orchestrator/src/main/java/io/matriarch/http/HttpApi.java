@@ -8,10 +8,13 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.RandomIds;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,8 +22,9 @@ import java.util.concurrent.Executors;
 /** The server of the API. */
 public final class HttpApi implements AutoCloseable {
 
-    private static final Duration HEARTBEAT = Duration.ofSeconds(10);
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
+    private static final Duration HEARTBEAT = Duration.ofSeconds(2);
+    private static final Duration RUNNING_REQUESTS = Duration.ofSeconds(25);
+    private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
 
     private final List<Route> routes;
     private final Router router;
@@ -36,7 +40,7 @@ public final class HttpApi implements AutoCloseable {
         this.router = new Router(
                 routes,
                 new Guard(settings),
-                new IdempotentAnswers(ports.clock()),
+                new IdempotentAnswers(ports.keys(), ports.clock(), new RandomIds(), Pause.real(), blocking),
                 ports.ready(),
                 Materializer.createMaterializer(system));
     }
@@ -65,7 +69,7 @@ public final class HttpApi implements AutoCloseable {
                 .newServerAt(settings.host(), settings.port())
                 .withSettings(serverSettings(system))
                 .bind(api::handle)
-                .thenApply(binding -> new Running(binding, api))
+                .thenApply(binding -> new Running(binding, api, system))
                 .whenComplete((running, failure) -> {
                     if (failure != null) {
                         api.close();
@@ -112,8 +116,10 @@ public final class HttpApi implements AutoCloseable {
 
         private final ServerBinding binding;
         private final HttpApi api;
+        private final ActorSystem<?> system;
 
-        private Running(ServerBinding binding, HttpApi api) {
+        private Running(ServerBinding binding, HttpApi api, ActorSystem<?> system) {
+            this.system = system;
             this.binding = binding;
             this.api = api;
         }
@@ -126,9 +132,30 @@ public final class HttpApi implements AutoCloseable {
             return api.routes();
         }
 
-        /** Accepts nothing more, lets what is being answered end within two seconds, and stops. */
+        /** Accepts nothing more, waits up to 25 s for the requests that are running, then closes all connections. */
         public CompletionStage<Void> stop() {
-            return binding.terminate(LAST_ANSWERS).thenAccept(terminated -> api.close());
+            if (system.getWhenTerminated().toCompletableFuture().isDone()) {
+                api.close();
+                return CompletableFuture.completedStage(null);
+            }
+            return binding.unbind()
+                    .thenCompose(_ -> drained())
+                    .thenCompose(_ -> binding.terminate(LAST_ANSWERS))
+                    .thenAccept(terminated -> api.close());
+        }
+
+        /** Akka closes a connection whose response is made but not yet written, so a moment is left for that. */
+        private CompletionStage<Void> drained() {
+            var idle = api.router.whenIdle();
+            return idle.toCompletableFuture().isDone()
+                    ? idle
+                    : idle.acceptEither(after(RUNNING_REQUESTS), _ -> {}).thenCompose(_ -> after(LAST_ANSWERS));
+        }
+
+        private CompletionStage<Void> after(Duration delay) {
+            var elapsed = new CompletableFuture<Void>();
+            system.scheduler().scheduleOnce(delay, () -> elapsed.complete(null), system.executionContext());
+            return elapsed;
         }
     }
 }

@@ -3,6 +3,8 @@ package io.matriarch.http;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.journal.IdempotencyKeys;
+import io.matriarch.persistence.journal.MemoryIdempotencyKeys;
 import io.matriarch.persistence.projection.EventFeed;
 import io.matriarch.persistence.secret.SecretStore;
 import java.time.InstantSource;
@@ -20,4 +22,18 @@ public record HttpPorts(
         SecretStore secrets,
         EtcdChoice etcd,
         BooleanSupplier ready,
-        InstantSource clock) {}
+        InstantSource clock,
+        IdempotencyKeys keys) {
+
+    /** With idempotency keys in memory. */
+    public HttpPorts(
+            ClusterGateway gateway,
+            EventLog log,
+            EventFeed feed,
+            SecretStore secrets,
+            EtcdChoice etcd,
+            BooleanSupplier ready,
+            InstantSource clock) {
+        this(gateway, log, feed, secrets, etcd, ready, clock, new MemoryIdempotencyKeys());
+    }
+}

@@ -1,112 +1,162 @@
 package io.matriarch.http;
 
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.persistence.journal.IdempotencyKeys;
+import io.matriarch.persistence.journal.IdempotencyKeys.Attempt;
+import io.matriarch.persistence.journal.IdempotencyKeys.Claim;
+import io.matriarch.persistence.journal.IdempotencyKeys.Response;
+import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.runtime.Pause;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * What was answered to requests with an {@code Idempotency-Key}, so that one sent twice is carried out once.
+ * Runs a request with an {@code Idempotency-Key} at most once, whichever orchestrators it is sent to.
  *
- * <p>The same key on the same path with the same body gets the same answer again, errors and "unknown" included; with another
- * body it is an error. Kept in the memory of one server, for {@link #KEPT_FOR} and at most {@link #MOST} of them, oldest
- * forgotten first: a restart forgets all. What was not looked at (not ready) and what failed inside is not kept.
+ * <p>The same key on the same path with the same body gets the same response again, errors and "outcome unknown" included; with another
+ * body it is an error. A 503 means that nothing was done and a 500 is our own failure; neither is kept.
  */
 final class IdempotentAnswers {
 
     static final String HEADER = "Idempotency-Key";
-    static final Duration KEPT_FOR = Duration.ofHours(24);
-    static final int MOST = 1_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(IdempotentAnswers.class);
+    private static final Duration POLL = Duration.ofMillis(200);
+    /** 30 s, longer than a command waits for its cluster. */
+    private static final int POLLS = 150;
+
+    private static final Duration BETWEEN_WRITES = Duration.ofSeconds(1);
+    private static final int WRITES = 60;
+
+    private final IdempotencyKeys keys;
     private final InstantSource clock;
-    private final Map<String, Kept> kept = new LinkedHashMap<>();
+    private final IdGenerator ids;
+    private final Pause pause;
+    private final Executor blocking;
 
-    IdempotentAnswers(InstantSource clock) {
+    IdempotentAnswers(IdempotencyKeys keys, InstantSource clock, IdGenerator ids, Pause pause, Executor blocking) {
+        this.keys = keys;
         this.clock = clock;
+        this.ids = ids;
+        this.pause = pause;
+        this.blocking = blocking;
     }
 
     /**
-     * The answer to {@code call}: the one given before, or what {@code work} makes.
+     * The response to {@code call}: the one given before, or what {@code work} makes. Fails with a {@link Rejection} when the key is
+     * invalid or belongs to another request, or when the first request with it has stored no response in time.
      *
-     * @throws Rejection when the key is no key, or belongs to another request
+     * @param work reports its errors as responses
      */
     CompletionStage<HttpResponse> once(Call call, Supplier<CompletionStage<HttpResponse>> work) {
         var given = call.header(HEADER);
         if (given.isEmpty()) {
             return work.get();
         }
-        var key = checked(given.get());
-        var fingerprint = fingerprint(call);
-        var promise = new CompletableFuture<HttpResponse>();
-        Kept earlier;
-        synchronized (kept) {
-            forgetOld();
-            earlier = kept.putIfAbsent(key, new Kept(fingerprint, promise, clock.instant()));
-        }
-        if (earlier != null) {
-            if (!earlier.fingerprint().equals(fingerprint)) {
+        var attempt =
+                new Attempt(checked(given.get()), fingerprint(call), ids.next().value());
+        return CompletableFuture.supplyAsync(() -> earlierResponse(attempt), blocking)
+                .thenCompose(earlier -> earlier.map(IdempotentAnswers::replay)
+                        .orElseGet(() -> work.get().thenApplyAsync(response -> keep(attempt, response), blocking)));
+    }
+
+    /** Empty when {@code attempt} has got the key. Waits while another attempt runs. */
+    private Optional<Response> earlierResponse(Attempt attempt) {
+        for (var poll = 0; poll < POLLS; poll++) {
+            var claim = claim(attempt);
+            if (!claim.owner().fingerprint().equals(attempt.fingerprint())) {
                 throw new Rejection(Fault.KEY_REUSED, "this Idempotency-Key was already used for a different request");
             }
-            return earlier.answer();
+            if (claim.owner().equals(attempt) || claim.response().isPresent()) {
+                return claim.response();
+            }
+            if (!pause(POLL)) {
+                break;
+            }
         }
-        carryOut(work, failure -> settle(key, failure), promise);
-        return promise;
+        throw new Rejection(
+                Fault.TIMED_OUT,
+                "an earlier request with this Idempotency-Key has not finished, or its server was lost;"
+                        + " check the cluster's events to see whether the command was executed");
     }
 
-    private static void carryOut(
-            Supplier<CompletionStage<HttpResponse>> work,
-            Consumer<@Nullable Throwable> settle,
-            CompletableFuture<HttpResponse> promise) {
-        CompletionStage<HttpResponse> answer;
+    private Claim claim(Attempt attempt) {
         try {
-            answer = work.get();
-        } catch (Rejection rejection) {
-            answer = CompletableFuture.failedStage(rejection);
-        }
-        answer.whenComplete((response, failure) -> {
-            settle.accept(failure);
-            if (failure == null) {
-                promise.complete(response);
-            } else {
-                promise.completeExceptionally(failure);
-            }
-        });
-    }
-
-    private void settle(String key, @Nullable Throwable failure) {
-        if (failure != null && !isFinal(Router.unwrapped(failure))) {
-            synchronized (kept) {
-                kept.remove(key);
-            }
+            return keys.claim(attempt, clock.instant());
+        } catch (JournalException failed) {
+            // The commit may have succeeded without its acknowledgement.
+            blocking.execute(() -> retry(() -> keys.release(attempt)));
+            throw failed;
         }
     }
 
-    /** A time-out is final: whether it was carried out is unknown, and to do it again would not tell. */
-    private static boolean isFinal(Throwable failure) {
-        return failure instanceof Rejection || failure instanceof TimeoutException;
+    private HttpResponse keep(Attempt attempt, HttpResponse response) {
+        var status = response.status().intValue();
+        Runnable write = status == Fault.NOT_READY.status() || status == Fault.INTERNAL.status()
+                ? () -> keys.release(attempt)
+                : () -> keys.complete(attempt, stored(response));
+        try {
+            write.run();
+        } catch (JournalException failed) {
+            blocking.execute(() -> retry(write));
+        }
+        return response;
     }
 
-    private void forgetOld() {
-        var oldest = clock.instant().minus(KEPT_FOR);
-        var entries = kept.values().iterator();
-        while (entries.hasNext()) {
-            var entry = entries.next();
-            if (entry.since().isAfter(oldest) && kept.size() < MOST) {
+    /** Until it succeeds, a repeated request finds the key taken and no response. */
+    private void retry(Runnable write) {
+        for (var tries = 1; pause(BETWEEN_WRITES); tries++) {
+            try {
+                write.run();
                 return;
+            } catch (JournalException failed) {
+                if (tries == WRITES) {
+                    LOG.warn("{}; a repeated request will be told that the outcome is unknown", failed.getMessage());
+                    return;
+                }
             }
-            entries.remove();
+        }
+    }
+
+    /** Responses to commands are strict and have no headers of their own. */
+    private static Response stored(HttpResponse response) {
+        var entity = (HttpEntity.Strict) response.entity();
+        return new Response(
+                response.status().intValue(),
+                entity.getContentType().toString(),
+                entity.getData().toArray());
+    }
+
+    private static CompletionStage<HttpResponse> replay(Response stored) {
+        var type = stored.contentType().equals(Answers.PROBLEM.toString())
+                ? Answers.PROBLEM
+                : ContentTypes.parse(stored.contentType());
+        return CompletableFuture.completedStage(
+                HttpResponse.create().withStatus(stored.status()).withEntity(type, stored.body()));
+    }
+
+    /** Returns false when interrupted. */
+    private boolean pause(Duration duration) {
+        try {
+            pause.pause(duration);
+            return true;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 
@@ -131,6 +181,4 @@ final class IdempotentAnswers {
             throw new IllegalStateException("every JDK has SHA-256", impossible);
         }
     }
-
-    private record Kept(String fingerprint, CompletableFuture<HttpResponse> answer, Instant since) {}
 }

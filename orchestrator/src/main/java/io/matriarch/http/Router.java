@@ -5,15 +5,19 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
+import io.matriarch.cluster.sharding.ClusterUnavailableException;
 import io.matriarch.http.wire.Shown;
+import io.matriarch.persistence.journal.JournalException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -33,6 +37,7 @@ final class Router {
     private final IdempotentAnswers answers;
     private final BooleanSupplier ready;
     private final Materializer materializer;
+    private final Map<Object, CompletableFuture<HttpResponse>> running = new ConcurrentHashMap<>();
 
     Router(
             List<Route> routes,
@@ -55,8 +60,11 @@ final class Router {
         } catch (Rejection rejection) {
             answer = drained(request).thenCompose(_ -> CompletableFuture.failedStage(rejection));
         }
-        return answer.exceptionally(failure -> problem(request, unwrapped(failure)))
+        var response = answer.exceptionally(failure -> problem(request, unwrapped(failure)))
                 .thenApply(Router::withHeadersOfItsStatus);
+        var ticket = new Object();
+        running.put(ticket, response.toCompletableFuture());
+        return response.whenComplete((_, _) -> running.remove(ticket));
     }
 
     private CompletionStage<HttpResponse> dispatch(HttpRequest request) {
@@ -74,10 +82,19 @@ final class Router {
                 .thenCompose(entity -> {
                     var call = new Call(request, found.captures(), entity.getData());
                     requireJson(call);
-                    return route.acts()
-                            ? answers.once(call, () -> route.handler().handle(call))
-                            : route.handler().handle(call);
+                    return route.acts() ? answers.once(call, () -> respond(route, call)) : respond(route, call);
                 });
+    }
+
+    private static CompletionStage<HttpResponse> respond(Route route, Call call) {
+        return CompletableFuture.completedStage(call)
+                .thenCompose(route.handler()::handle)
+                .exceptionally(failure -> problem(call.request(), unwrapped(failure)));
+    }
+
+    /** Completes when the requests that are being handled now have their responses. */
+    CompletionStage<Void> whenIdle() {
+        return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
     }
 
     private Found find(HttpRequest request) {
@@ -151,6 +168,13 @@ final class Router {
         var path = Shown.of(request.getUri().getPathString());
         return switch (failure) {
             case Rejection r -> withAllow(Answers.problem(r.fault().at(path, r.detail(), r.violations())), r.allowed());
+            case ClusterUnavailableException unsent ->
+                Answers.problem(Fault.NOT_READY.at(path, String.valueOf(unsent.getMessage()), List.of()));
+            case JournalException journal
+            when journal.isConnectionFailure() -> {
+                LOG.warn("{} {}: {}", request.method().name(), path, journal.getMessage());
+                yield Answers.problem(Fault.NOT_READY.at(path, "the journal is unreachable", List.of()));
+            }
             case TimeoutException late ->
                 Answers.problem(Fault.TIMED_OUT.at(
                         path,

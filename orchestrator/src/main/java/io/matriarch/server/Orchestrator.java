@@ -1,14 +1,10 @@
 package io.matriarch.server;
 
-import akka.actor.Address;
-import akka.actor.AddressFromURIString;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
-import akka.cluster.typed.JoinSeedNodes;
 import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -18,6 +14,7 @@ import io.matriarch.http.HttpApi;
 import io.matriarch.http.HttpPorts;
 import io.matriarch.lease.EtcdLeaderWatch;
 import io.matriarch.persistence.audit.JdbcEventLog;
+import io.matriarch.persistence.journal.JdbcIdempotencyKeys;
 import io.matriarch.persistence.journal.JdbcJournalHead;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.projection.JournalEventFeed;
@@ -38,6 +35,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -61,6 +59,7 @@ public final class Orchestrator implements AutoCloseable {
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final AtomicBoolean ready = new AtomicBoolean();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private InetSocketAddress address = InetSocketAddress.createUnresolved("localhost", 0);
 
     private Orchestrator() {}
@@ -93,7 +92,8 @@ public final class Orchestrator implements AutoCloseable {
         var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system());
         var connector =
                 keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
-        var system = startAkka(settings, journal);
+        var clustering = keep(Clustering.of(settings, journal));
+        var system = startAkka(settings, journal, clustering);
         var chance = RandomGenerator.of("L64X128MixRandom");
         var surroundings = new Surroundings(
                 connector,
@@ -114,8 +114,9 @@ public final class Orchestrator implements AutoCloseable {
                                 new JournalEventFeed(system),
                                 secrets,
                                 settings.installation().etcd(),
-                                ready::get,
-                                InstantSource.system())),
+                                () -> ready.get() && clustering.isServing(),
+                                InstantSource.system(),
+                                new JdbcIdempotencyKeys(journal.dataSource()))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
@@ -151,32 +152,28 @@ public final class Orchestrator implements AutoCloseable {
                         blocking);
     }
 
-    private ActorSystem<Void> startAkka(OrchestratorSettings settings, JournalDatabase journal) {
+    private ActorSystem<Void> startAkka(OrchestratorSettings settings, JournalDatabase journal, Clustering clustering) {
         // The libraries' own defaults come last: they would hide what the journal says of itself.
-        var config = akkaConfig(settings)
+        var config = clustering
+                .akkaConfig()
+                .withFallback(akkaConfig(settings))
                 .withFallback(journal.akkaConfig())
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve();
-        var system = createAkka(settings, config, journal);
+        var system = createAkka(
+                settings, clustering.addTo(ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup())));
         parts.push(() -> {
             system.terminate();
             await(system.getWhenTerminated(), "the actor system did not stop");
         });
-        var cluster = Cluster.get(system);
-        if (settings.seeds().isEmpty()) {
-            cluster.manager().tell(Join.create(cluster.selfMember().address()));
-        } else {
-            cluster.manager().tell(new JoinSeedNodes(addresses(settings.seeds())));
-        }
+        system.getWhenTerminated().thenRun(() -> terminated.complete(null));
+        clustering.join(system);
         return system;
     }
 
-    private static ActorSystem<Void> createAkka(OrchestratorSettings settings, Config config, JournalDatabase journal) {
+    private static ActorSystem<Void> createAkka(OrchestratorSettings settings, ActorSystemSetup setup) {
         try {
-            return ActorSystem.create(
-                    Behaviors.<Void>empty(),
-                    "matriarch",
-                    ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup()));
+            return ActorSystem.create(Behaviors.<Void>empty(), "matriarch", setup);
         } catch (RemoteTransportException unbound) {
             throw new IllegalStateException(
                     "cannot bind the cluster port %s:%d (matriarch.cluster.listen): %s"
@@ -199,10 +196,9 @@ public final class Orchestrator implements AutoCloseable {
                 .toList();
     }
 
-    private static List<Address> addresses(List<String> seeds) {
-        return seeds.stream()
-                .map(seed -> AddressFromURIString.parse("akka://matriarch@" + seed))
-                .toList();
+    /** Completes when the actor system has stopped: after {@link #close}, or because this node was removed from its cluster. */
+    CompletionStage<Void> whenTerminated() {
+        return terminated;
     }
 
     /** Where the HTTP API listens. */

@@ -2,6 +2,7 @@ package io.matriarch.server;
 
 import io.matriarch.http.HttpSettings;
 import io.matriarch.persistence.journal.JournalConfig;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.ssh.AgentInstallation;
 import io.matriarch.ssh.SshSettings;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param remoteHost where other orchestrators reach this one
  * @param remotePort 0 for any free one
  * @param seeds {@code host:port} of orchestrators to join; empty: this one is by itself
+ * @param etcdNamespace prefix of the split-brain lease in etcd
  */
 public record OrchestratorSettings(
         HttpSettings http,
@@ -25,9 +27,34 @@ public record OrchestratorSettings(
         Path hosts,
         String remoteHost,
         int remotePort,
-        List<String> seeds) {
+        List<String> seeds,
+        String etcdNamespace) {
 
     public OrchestratorSettings {
         seeds = List.copyOf(seeds);
+    }
+
+    /** With the default etcd namespace. */
+    public OrchestratorSettings(
+            HttpSettings http,
+            JournalConfig journal,
+            SshSettings ssh,
+            AgentInstallation installation,
+            Path targets,
+            Path hosts,
+            String remoteHost,
+            int remotePort,
+            List<String> seeds) {
+        this(
+                http,
+                journal,
+                ssh,
+                installation,
+                targets,
+                hosts,
+                remoteHost,
+                remotePort,
+                seeds,
+                ClusterSettings.defaults().namespace());
     }
 }

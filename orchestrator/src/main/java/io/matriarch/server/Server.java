@@ -21,13 +21,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** {@code matriarch server}: an orchestrator from its configuration, until it is told to stop. */
 public final class Server {
 
     private static final Duration AGENT_START_PATIENCE = Duration.ofSeconds(30);
+    /** Less than systemd's default TimeoutStopSec. */
+    private static final Duration STOP = Duration.ofSeconds(80);
+
+    private static final Duration STOP_AFTER_REMOVAL = Duration.ofSeconds(3);
 
     private Server() {}
 
@@ -35,7 +39,7 @@ public final class Server {
      * Runs until the process is told to end.
      *
      * @param err for whatever keeps it from starting
-     * @return the exit code: 0 when it was told to end, 1 when it could not start
+     * @return the exit code: 0 when it was told to end, 1 when it could not start or was removed from its cluster
      */
     public static int run(Optional<Path> file, Map<String, String> environment, PrintWriter err) {
         var reading = file.map(path -> ConfigLoader.load(path, environment))
@@ -56,26 +60,34 @@ public final class Server {
             var agent = ShippedAgent.extractTo(config.dataDirectory().resolve("agent"));
             var orchestrator = Orchestrator.start(settings(config, agent));
             agent.removeOtherBuilds();
-            var stopped = new CountDownLatch(1);
-            Runtime.getRuntime()
-                    .addShutdownHook(new Thread(
-                            () -> {
-                                orchestrator.close();
-                                stopped.countDown();
-                            },
-                            "stop"));
+            var stopping = new AtomicBoolean();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(orchestrator, stopping), "stop"));
             err.printf(
                     "matriarch server listens on http://%s:%d%n",
                     orchestrator.address().getHostString(),
                     orchestrator.address().getPort());
-            stopped.await();
-            return 0;
+            orchestrator.whenTerminated().toCompletableFuture().join();
+            if (stopping.get()) {
+                return 0;
+            }
+            err.println(
+                    "matriarch server: this orchestrator is no longer a member of its cluster; start it again to rejoin");
+            return 1;
         } catch (JournalException | IllegalStateException | IllegalArgumentException failed) {
             err.println("matriarch server: " + failed.getMessage());
             return 1;
+        }
+    }
+
+    /** Bounded: a removed orchestrator is often cut off from the journal and the hosts too, and has to exit to be restarted. */
+    private static void stop(Orchestrator orchestrator, AtomicBoolean stopping) {
+        stopping.set(true);
+        var removed = orchestrator.whenTerminated().toCompletableFuture().isDone();
+        var closing = Thread.ofPlatform().name("close").daemon().start(orchestrator::close);
+        try {
+            closing.join(removed ? STOP_AFTER_REMOVAL : STOP);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return 1;
         }
     }
 
@@ -101,7 +113,8 @@ public final class Server {
                 config.dns().hostsDirectory(),
                 remote.host(),
                 remote.port(),
-                config.cluster().seeds().stream().map(Object::toString).toList());
+                config.cluster().seeds().stream().map(Object::toString).toList(),
+                config.cluster().etcdNamespace());
     }
 
     private static EtcdChoice etcd(MatriarchConfig.Etcd etcd) {

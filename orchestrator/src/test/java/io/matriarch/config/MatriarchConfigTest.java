@@ -59,6 +59,7 @@ class MatriarchConfigTest {
     void hasTheseKeys() {
         assertThat(ConfigLoader.knownKeys())
                 .containsExactly(
+                        "cluster.etcd-namespace",
                         "cluster.listen",
                         "cluster.seeds",
                         "data-directory",

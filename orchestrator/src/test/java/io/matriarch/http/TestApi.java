@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.ClusterView.Row;
 import io.matriarch.lease.EtcdChoice;
+import io.matriarch.persistence.journal.IdempotencyKeys;
+import io.matriarch.persistence.journal.MemoryIdempotencyKeys;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
@@ -48,7 +50,8 @@ public final class TestApi implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    public final FakeClusters clusters = new FakeClusters();
+    public final FakeClusters clusters;
+    private final IdempotencyKeys keys;
     public final MemorySecrets secrets = new MemorySecrets();
     public volatile boolean ready = true;
     volatile Instant now = START;
@@ -57,6 +60,12 @@ public final class TestApi implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
 
     private TestApi(Optional<Secret> token) throws Exception {
+        this(token, new FakeClusters(), new MemoryIdempotencyKeys());
+    }
+
+    private TestApi(Optional<Secret> token, FakeClusters clusters, IdempotencyKeys keys) throws Exception {
+        this.clusters = clusters;
+        this.keys = keys;
         system = ActorSystem.create(
                 Behaviors.empty(),
                 "http-test",
@@ -67,7 +76,14 @@ public final class TestApi implements AutoCloseable {
                         system,
                         new HttpSettings("127.0.0.1", 0, token),
                         new HttpPorts(
-                                clusters, clusters, clusters, secrets, new EtcdChoice(List.of()), () -> ready, clock))
+                                clusters,
+                                clusters,
+                                clusters,
+                                secrets,
+                                new EtcdChoice(List.of()),
+                                () -> ready,
+                                clock,
+                                keys))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }
@@ -83,6 +99,11 @@ public final class TestApi implements AutoCloseable {
     /** A server that has no clusters. */
     public static TestApi empty() throws Exception {
         return new TestApi(Optional.empty());
+    }
+
+    /** Another orchestrator with the same clusters and idempotency keys. */
+    public TestApi peer() throws Exception {
+        return new TestApi(Optional.empty(), clusters, keys);
     }
 
     private TestApi populated() {

@@ -26,6 +26,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
     private static final String ACCEPTED = "accepted";
     private static final String REFUSED = "refused";
     private static final String VIEW = "view";
+    private static final String UNDELIVERED = "undelivered";
 
     private final JsonMapper json = ClusterMessageJson.mapper();
     private final ActorRefResolver refs;
@@ -50,6 +51,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
             case CommandAnswer.Accepted m -> ACCEPTED;
             case CommandAnswer.Refused m -> REFUSED;
             case ClusterView m -> VIEW;
+            case Undelivered m -> UNDELIVERED;
             default ->
                 throw new IllegalArgumentException("%s is a local message and cannot be sent to another orchestrator"
                         .formatted(message.getClass().getName()));
@@ -91,6 +93,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                 case DRIFT -> json.readValue(bytes, DriftReport.class);
                 case ACCEPTED -> json.readValue(bytes, CommandAnswer.Accepted.class);
                 case REFUSED -> json.readValue(bytes, CommandAnswer.Refused.class);
+                case UNDELIVERED -> Undelivered.INSTANCE;
                 case VIEW -> json.readValue(bytes, ClusterView.class);
                 default -> throw new NotSerializableException("unknown message manifest " + manifest);
             };

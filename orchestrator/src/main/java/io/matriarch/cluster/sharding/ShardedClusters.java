@@ -36,16 +36,21 @@ public final class ShardedClusters implements ClusterGateway {
 
     private static final EntityTypeKey<ClusterActor.Message> CLUSTERS =
             EntityTypeKey.create(ClusterActor.Message.class, "cluster");
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
     /** A plan can do without. */
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(5);
 
     private final ClusterSharding sharding;
+    private final EntityRequests requests;
     private final Supplier<SortedSet<ClusterName>> journalled;
     private final Executor blocking;
 
-    private ShardedClusters(ClusterSharding sharding, Supplier<SortedSet<ClusterName>> journalled, Executor blocking) {
+    private ShardedClusters(
+            ClusterSharding sharding,
+            EntityRequests requests,
+            Supplier<SortedSet<ClusterName>> journalled,
+            Executor blocking) {
         this.sharding = sharding;
+        this.requests = requests;
         this.journalled = journalled;
         this.blocking = blocking;
     }
@@ -67,7 +72,7 @@ public final class ShardedClusters implements ClusterGateway {
                         new ClusterName(entity.getEntityId()),
                         PersistenceId.of(entity.getEntityTypeKey().name(), entity.getEntityId()),
                         surroundings)));
-        return new ShardedClusters(sharding, journalled, blocking);
+        return new ShardedClusters(sharding, EntityRequests.start(system, surroundings.ticker()), journalled, blocking);
     }
 
     @Override
@@ -81,7 +86,7 @@ public final class ShardedClusters implements ClusterGateway {
     }
 
     private CompletionStage<CommandAnswer> ask(ClusterName cluster, ClusterCommand command) {
-        return entity(cluster).ask(replyTo -> new ClusterActor.Execute(command, replyTo), PATIENCE);
+        return requests.execute(entity(cluster), command);
     }
 
     @Override
@@ -98,8 +103,7 @@ public final class ShardedClusters implements ClusterGateway {
     }
 
     private CompletionStage<Optional<ClusterView>> look(ClusterName cluster) {
-        return entity(cluster)
-                .ask(ClusterActor.GetView::new, PATIENCE)
+        return requests.view(entity(cluster))
                 .thenApply(view -> Optional.of(view).filter(ShardedClusters::isOurs));
     }
 

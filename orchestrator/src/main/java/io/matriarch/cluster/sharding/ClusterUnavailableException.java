@@ -1,0 +1,11 @@
+package io.matriarch.cluster.sharding;
+
+import java.util.concurrent.TimeoutException;
+
+/** A cluster's actor did not respond in time, and the command has certainly not reached it. */
+public final class ClusterUnavailableException extends TimeoutException {
+
+    ClusterUnavailableException(String cluster) {
+        super("no orchestrator is running cluster %s at the moment; the command was not executed".formatted(cluster));
+    }
+}
