@@ -2,16 +2,21 @@ package io.matriarch.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.matriarch.cli.ServerRotation.Attempt;
+import io.matriarch.cli.ServerRotation.Reason;
 import io.matriarch.http.wire.Problem;
 import io.matriarch.http.wire.WireJson;
+import io.matriarch.runtime.RandomIds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The server as a command sees it. Whatever goes wrong comes out as a {@link CliFailure}, in words and an exit code.
@@ -29,24 +34,35 @@ final class ServerClient {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration ANSWER = Duration.ofSeconds(130);
 
-    private final URI base;
+    /** With several servers, trying the next one is better than waiting. */
+    private static final Duration CONNECT_TO_ONE_OF_SEVERAL = Duration.ofMillis(900);
+    /** A server sends a heartbeat every 2 s. */
+    private static final Duration STREAM_OF_ONE_OF_SEVERAL = Duration.ofSeconds(6);
+
+    private final List<URI> servers;
+    private final ServerRotation rotation;
     private final Optional<String> token;
 
-    private ServerClient(URI base, Shell shell) {
-        this.base = base;
+    private ServerClient(List<URI> servers, Shell shell) {
+        this.servers = servers;
+        this.rotation = new ServerRotation(servers, shell, this::isAlive);
         this.token = shell.variable(TOKEN).map(ServerClient::sendable);
     }
 
-    /** The server that the environment names. */
+    /** The server that the environment names, or several orchestrators separated by commas. */
     static ServerClient of(Shell shell) {
-        var url = shell.variable(URL).orElse(DEFAULT_URL);
+        var urls = shell.variable(URL).orElse(DEFAULT_URL).split("\\s*,\\s*(?=\\w+://)", -1);
+        return new ServerClient(Stream.of(urls).map(ServerClient::base).toList(), shell);
+    }
+
+    private static URI base(String url) {
         try {
             var base = URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
             var scheme = base.getScheme();
             if (base.getHost() != null
                     && base.getPort() <= 65_535
                     && ("http".equals(scheme) || "https".equals(scheme))) {
-                return new ServerClient(base, shell);
+                return base;
             }
         } catch (IllegalArgumentException malformed) {
             // The sentence below is for both.
@@ -77,16 +93,17 @@ final class ServerClient {
 
     /** A stream of server-sent events; the caller closes it. */
     InputStream stream(String path) {
-        return asking(() -> {
-            var connection = connection("GET", path);
-            connection.setRequestProperty("Accept", "text/event-stream");
-            connect(connection);
-            var answer = answer(connection);
-            if (answer.status() >= 300) {
-                throw failure(answer.status(), answer.all());
-            }
-            return answer.body();
-        });
+        return send(
+                base -> {
+                    var connection = connection(base, "GET", path);
+                    connection.setRequestProperty("Accept", "text/event-stream");
+                    if (hasSeveralServers()) {
+                        connection.setReadTimeout((int) STREAM_OF_ONE_OF_SEVERAL.toMillis());
+                    }
+                    return connection;
+                },
+                NOTHING,
+                Answer::body);
     }
 
     /** @param body closed by whoever reads it to its end */
@@ -98,23 +115,18 @@ final class ServerClient {
         }
     }
 
-    private HttpURLConnection connection(String method, String path) throws IOException {
+    private boolean hasSeveralServers() {
+        return servers.size() > 1;
+    }
+
+    private HttpURLConnection connection(URI base, String method, String path) throws IOException {
         var connection = (HttpURLConnection) URI.create(base + path).toURL().openConnection();
         connection.setRequestMethod(method);
-        connection.setConnectTimeout((int) CONNECT.toMillis());
+        connection.setConnectTimeout((int) (hasSeveralServers() ? CONNECT_TO_ONE_OF_SEVERAL : CONNECT).toMillis());
         connection.setReadTimeout((int) ANSWER.toMillis());
         connection.setInstanceFollowRedirects(false);
         token.ifPresent(secret -> connection.setRequestProperty("Authorization", "Bearer " + secret));
         return connection;
-    }
-
-    /** Whatever goes wrong here, the server has not been told anything. */
-    private void connect(HttpURLConnection connection) {
-        try {
-            connection.connect();
-        } catch (IOException notThere) {
-            throw unreachable();
-        }
     }
 
     private static Answer answer(HttpURLConnection connection) throws IOException {
@@ -124,47 +136,104 @@ final class ServerClient {
     }
 
     private byte[] exchange(String method, String path, byte[] body) {
-        return asking(() -> {
-            var connection = connection(method, path);
-            if (body.length > 0) {
-                connection.setRequestProperty("Content-Type", "application/json");
-                connection.setDoOutput(true);
-                // Of an unknown length it would be sent again, without a word, when the connection breaks: a command
-                // twice.
-                connection.setFixedLengthStreamingMode(body.length);
+        var key = hasSeveralServers() && !method.equals("GET")
+                ? Optional.of(new RandomIds().next().value())
+                : Optional.<String>empty();
+        return send(
+                base -> {
+                    var connection = connection(base, method, path);
+                    key.ifPresent(value -> connection.setRequestProperty("Idempotency-Key", value));
+                    if (body.length > 0) {
+                        connection.setRequestProperty("Content-Type", "application/json");
+                        connection.setDoOutput(true);
+                        // Without a fixed length, Java would silently resend the command when the connection breaks.
+                        connection.setFixedLengthStreamingMode(body.length);
+                    }
+                    return connection;
+                },
+                body,
+                Answer::all);
+    }
+
+    private <T> T send(Step<URI, HttpURLConnection> request, byte[] body, Step<Answer, T> reading) {
+        if (hasSeveralServers()) {
+            return rotation.send(base -> attempt(base, request, body, reading));
+        }
+        return switch (attempt(servers.getFirst(), request, body, reading)) {
+            case Attempt.Responded<T>(var value) -> value;
+            case Attempt.Failed<T> failed -> throw failed.failure();
+        };
+    }
+
+    /** @throws CliFailure for a response that every other orchestrator would give too */
+    private static <T> Attempt<T> attempt(
+            URI base, Step<URI, HttpURLConnection> request, byte[] body, Step<Answer, T> reading) {
+        try {
+            var connection = request.apply(base);
+            if (!connects(connection)) {
+                return failed(
+                        Reason.NOT_CONNECTED,
+                        "cannot connect to the server at %s; start it with matriarch server, or set %s"
+                                .formatted(base, URL));
             }
-            connect(connection);
             if (body.length > 0) {
                 try (var out = connection.getOutputStream()) {
                     out.write(body);
                 }
             }
             var answer = answer(connection);
-            var all = answer.all();
-            if (answer.status() >= 300) {
-                throw failure(answer.status(), all);
-            }
-            return all;
-        });
-    }
-
-    private <T> T asking(Exchange<T> exchange) {
-        try {
-            return exchange.run();
+            return answer.status() < 300
+                    ? new Attempt.Responded<>(reading.apply(answer))
+                    : rejected(connection.getRequestMethod(), answer.status(), answer.all());
         } catch (SocketTimeoutException late) {
-            throw CliFailure.unreachable(
+            return failed(
+                    Reason.OUTCOME_UNKNOWN,
                     "request to %s timed out; the outcome is unknown, check matriarch events before retrying"
                             .formatted(base));
         } catch (IOException broken) {
-            throw CliFailure.unreachable(
+            return failed(
+                    Reason.OUTCOME_UNKNOWN,
                     "connection to %s was lost; the outcome is unknown, check matriarch events before retrying"
                             .formatted(base));
         }
     }
 
-    private CliFailure unreachable() {
-        return CliFailure.unreachable(
-                "cannot connect to the server at %s; start it with matriarch server, or set %s".formatted(base, URL));
+    /** If it does not, the server has received nothing. */
+    private static boolean connects(HttpURLConnection connection) {
+        try {
+            connection.connect();
+            return true;
+        } catch (IOException notThere) {
+            return false;
+        }
+    }
+
+    private static <T> Attempt<T> failed(Reason reason, String message) {
+        return new Attempt.Failed<>(reason, CliFailure.unreachable(message));
+    }
+
+    private static <T> Attempt<T> rejected(String method, int status, byte[] body) {
+        var failure = failure(status, body);
+        if (failure.exitCode() == ExitCode.UNREACHABLE || (status == 504 && method.equals("GET"))) {
+            return new Attempt.Failed<>(Reason.NOT_READY, failure);
+        }
+        // From a proxy, or from a server that is closing its connections.
+        if (status >= 502 && status <= 504 && problem(body).isEmpty()) {
+            return new Attempt.Failed<>(Reason.OUTCOME_UNKNOWN, failure);
+        }
+        throw failure;
+    }
+
+    private boolean isAlive(URI base, Duration timeout) {
+        try {
+            var connection = connection(base, "GET", "/healthz");
+            connection.setReadTimeout((int) timeout.toMillis());
+            var answer = answer(connection);
+            answer.all();
+            return answer.status() < 500;
+        } catch (IOException silent) {
+            return false;
+        }
     }
 
     private static <T> T read(byte[] body, Class<T> type) {
@@ -227,7 +296,7 @@ final class ServerClient {
     }
 
     @FunctionalInterface
-    private interface Exchange<T> {
-        T run() throws IOException;
+    private interface Step<A, B> {
+        B apply(A value) throws IOException;
     }
 }
