@@ -1,37 +1,30 @@
 package io.matriarch.lease;
 
-import io.etcd.jetcd.api.TxnRequest;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.runtime.Ticker;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One cluster's keys, watched. What is told always comes from a linearizable read of both keys; the stream from etcd only says
- * when to read before the next poll is due. So an event that is lost, late or compacted away costs a second at most.
- */
+/** One cluster's keys, watched. A {@link WatchGroup} reads them, together with those of other clusters. */
 final class ClusterWatch implements LeaderWatch.Subscription {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
     private final EtcdChannels channels;
     private final LeaderKeys keys;
-    private final TxnRequest read;
+    private final List<EtcdTransaction.Operation> reads;
     private final Ticker ticker;
     private final Consumer<LeaderKey> listener;
     private final Consumer<ClusterWatch> onClose;
-    private final Semaphore nudges = new Semaphore(0);
-    private final Thread thread;
+    private final AtomicBoolean due = new AtomicBoolean(true);
 
-    private Optional<KeyStream> stream = Optional.empty();
-    private long answeredNanos;
-    private long questionedNanos;
+    private volatile @Nullable WatchGroup group;
     private volatile boolean closed;
+    private long answeredNanos;
 
     ClusterWatch(
             EtcdChannels channels,
@@ -41,81 +34,66 @@ final class ClusterWatch implements LeaderWatch.Subscription {
             Consumer<ClusterWatch> onClose) {
         this.channels = channels;
         this.keys = keys;
-        this.read = EtcdWire.request(new LeaderTransactions(keys).read());
+        this.reads = new LeaderTransactions(keys).read().then();
         this.ticker = ticker;
         this.listener = listener;
         this.onClose = onClose;
-        this.thread = Thread.ofVirtual().name("leader-watch " + keys.prefix()).unstarted(this::run);
+        this.answeredNanos = ticker.nanos();
     }
 
+    /** Starts in a new group, which others may join. */
     void start() {
-        thread.start();
+        var own = new WatchGroup(channels, ticker);
+        group = own;
+        own.start(this);
+    }
+
+    /** Starts in the group of {@code other}; false if that is full or has ended. */
+    boolean startBeside(ClusterWatch other) {
+        var shared = other.group;
+        group = shared;
+        return shared != null && shared.add(this);
     }
 
     @Override
     public void refresh() {
-        nudges.release();
+        due.set(true);
+        var current = group;
+        if (current != null) {
+            current.wake();
+        }
     }
 
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
+        var current = group;
+        if (current != null) {
+            current.remove(this);
+        }
         onClose.accept(this);
     }
 
-    private void run() {
-        answeredNanos = ticker.nanos();
-        try {
-            while (!closed) {
-                var answered = look();
-                if (answered) {
-                    keepStream();
-                }
-                if (nudges.tryAcquire(WatchRule.POLL.toNanos(), TimeUnit.NANOSECONDS)) {
-                    nudges.drainPermits();
-                }
-            }
-        } catch (InterruptedException e) {
-            // Closed.
-            Thread.currentThread().interrupt();
-        } finally {
-            stream.ifPresent(KeyStream::cancel);
-        }
+    List<EtcdTransaction.Operation> reads() {
+        return reads;
     }
 
-    private boolean look() {
-        var budget = Budget.of(ticker, WatchRule.PATIENCE);
-        var reply = channels.ask(budget, (channel, limit) -> EtcdCalls.txn(channel, read, limit));
-        var now = ticker.nanos();
-        WatchRule.told(reply, now - answeredNanos).ifPresent(this::tell);
+    /** The keys whose change is told at once; that of the others waits for the next poll. */
+    List<String> urgentKeys() {
+        return List.of(keys.leader(), keys.epoch());
+    }
+
+    /** Whether a read was asked for since the last call. */
+    boolean takeDue() {
+        return due.getAndSet(false);
+    }
+
+    /** Called by the group's thread with the reply to {@link #reads}. */
+    void onReply(EtcdReply<EtcdTransaction.Answer> reply, long nowNanos) {
+        WatchRule.told(reply, nowNanos - answeredNanos).ifPresent(this::tell);
         if (reply instanceof EtcdReply.Answer) {
-            answeredNanos = now;
-            return true;
+            answeredNanos = nowNanos;
         }
-        return false;
-    }
-
-    /** Opens a stream where there is none, or none that lives. */
-    private void keepStream() {
-        if (stream.filter(this::lives).isPresent()) {
-            return;
-        }
-        stream.ifPresent(KeyStream::cancel);
-        questionedNanos = ticker.nanos();
-        stream = Optional.of(
-                KeyStream.open(channels.preferred(), List.of(keys.leader(), keys.epoch()), _ -> nudges.release()));
-    }
-
-    private boolean lives(KeyStream current) {
-        if (current.hasEnded()) {
-            return false;
-        }
-        if (ticker.nanos() - questionedNanos < WatchRule.POLL.toNanos()) {
-            return true;
-        }
-        questionedNanos = ticker.nanos();
-        return current.question();
     }
 
     // A listener is foreign code; whatever it throws must not silence the watch.

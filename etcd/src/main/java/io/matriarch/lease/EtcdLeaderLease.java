@@ -44,6 +44,11 @@ public final class EtcdLeaderLease implements LeaderLease {
         this.protocol = new LeaseProtocol(namespace, self);
     }
 
+    /** The leader key of another instance, over the same connections. Closing either closes both. */
+    public EtcdLeaderLease forInstance(String namespace, InstanceId other) {
+        return new EtcdLeaderLease(channels, namespace, other, ticker);
+    }
+
     @Override
     public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
         return result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, patience));

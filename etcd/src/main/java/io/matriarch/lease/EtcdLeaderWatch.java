@@ -2,19 +2,25 @@ package io.matriarch.lease;
 
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.Ticker;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Leader keys in a real etcd. Each watched cluster has a virtual thread of its own, from which its listener is told. */
+/** Leader keys in a real etcd. A listener is told from a virtual thread that it shares with those of other clusters: it must not block. */
 public final class EtcdLeaderWatch implements LeaderWatch {
 
     private final EtcdChoice choice;
     private final Ticker ticker;
     private final Map<List<String>, EtcdChannels> channels = new ConcurrentHashMap<>();
     private final Set<ClusterWatch> running = ConcurrentHashMap.newKeySet();
+
+    /** The watch that was started last. Namespaces are kept apart, because etcd refuses a whole transaction for one forbidden key. */
+    private final Map<Scope, ClusterWatch> newest = new HashMap<>();
+
+    private record Scope(EtcdChannels etcd, String namespace) {}
 
     /** Connects to nothing yet. */
     public EtcdLeaderWatch(EtcdChoice choice, Ticker ticker) {
@@ -30,7 +36,12 @@ public final class EtcdLeaderWatch implements LeaderWatch {
                 endpoints -> new EtcdChannels(endpoints, new EtcdAdmission(choice.access())));
         var watch = new ClusterWatch(way, LeaderKeys.of(namespace, cluster), ticker, listener, running::remove);
         running.add(watch);
-        watch.start();
+        synchronized (newest) {
+            var previous = newest.put(new Scope(way, namespace), watch);
+            if (previous == null || !watch.startBeside(previous)) {
+                watch.start();
+            }
+        }
         return watch;
     }
 

@@ -14,6 +14,7 @@ import io.matriarch.testing.TestEtcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +33,7 @@ class EtcdLeaderWatchIT {
     private static final Duration BY_POLL = Duration.ofMillis(2_500);
 
     private final TestEtcd etcd = TestEtcd.single();
-    private final LeaderLease lease =
+    private final EtcdLeaderLease lease =
             new EtcdLeaderLease(etcd.endpoints(), "/pg/", InstanceId.parse("pg-test-1"), Ticker.system());
     private final LeaderWatch watch = new EtcdLeaderWatch(new EtcdChoice(etcd.endpoints()), Ticker.system());
     private final AtomicReference<LeaderKey> told = new AtomicReference<>(new LeaderKey.Unknown("nothing yet"));
@@ -156,6 +157,29 @@ class EtcdLeaderWatchIT {
 
         take(1);
         Eventually.within(AT_ONCE, () -> heldFor(1));
+    }
+
+    @Test
+    void eachOfMoreClustersThanFitOneTransactionIsToldItsOwnKey() {
+        var keys = new ConcurrentHashMap<Integer, LeaderKey>();
+        for (var i = 0; i < 60; i++) {
+            var number = i;
+            watch.watch(new ClusterName("pg-" + i + "x"), "/pg/", List.of(), key -> keys.put(number, key));
+        }
+        Eventually.within(
+                BY_POLL,
+                () -> keys.size() == 60 && keys.values().stream().allMatch(LeaderKey.Absent.class::isInstance));
+
+        for (var number : List.of(0, 13, 59)) {
+            var instance = "pg-" + number + "x-1";
+            lease.forInstance("/pg/", InstanceId.parse(instance))
+                    .acquire(new Epoch(1), Duration.ofMinutes(1), PATIENCE);
+            Eventually.within(
+                    AT_ONCE,
+                    () -> keys.get(number) instanceof LeaderKey.Held held
+                            && held.holder().equals(instance));
+        }
+        assertThat(keys.values()).filteredOn(LeaderKey.Absent.class::isInstance).hasSize(57);
     }
 
     @Test
