@@ -2,17 +2,16 @@ package io.matriarch.ssh;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StreamCorruptedException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import net.schmizz.sshj.connection.channel.Channel;
 
 /** Lines to and from an agent. Writing is for one thread, reading for another. */
@@ -30,15 +29,18 @@ final class AgentChannel implements AutoCloseable {
         record Broken(String why) implements Inbound {}
     }
 
-    /** An agent that talks faster than we listen has to wait. */
-    private static final int UNREAD_MESSAGES = 256;
+    private static final long WAIT_MILLIS = 100;
+    private static final int CHUNK_BYTES = 2_048;
 
     private final Channel channel;
-    private final BlockingQueue<Inbound> inbound = new ArrayBlockingQueue<>(UNREAD_MESSAGES);
+    private final Executor threads;
+    private final byte[] chunk = new byte[CHUNK_BYTES];
+    private int position;
+    private int limit;
 
     AgentChannel(Channel channel, Executor threads) {
         this.channel = channel;
-        threads.execute(this::readAll);
+        this.threads = threads;
     }
 
     void send(ToAgent message) throws IOException {
@@ -52,14 +54,40 @@ final class AgentChannel implements AutoCloseable {
         channel.getOutputStream().close();
     }
 
-    /** Waits for the next message or the end. */
+    /** Waits for the next message or the end. An agent that talks faster than we listen is held back by the channel's window. */
     Inbound receive() throws InterruptedException {
-        return inbound.take();
+        try {
+            return readLine()
+                    .<Inbound>map(line -> new Inbound.Said(AgentLines.read(line)))
+                    .orElseGet(() -> new Inbound.Ended("the agent closed the channel"));
+        } catch (IllegalArgumentException | StreamCorruptedException notOurLanguage) {
+            return new Inbound.Ended("the agent sent an invalid message: " + notOurLanguage.getMessage());
+        } catch (IOException broken) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            return new Inbound.Broken("the connection broke: " + broken.getMessage());
+        }
     }
 
-    /** Waits for {@code patience} at most; empty when nothing has come by then. */
+    /**
+     * Waits for {@code patience} at most; empty when nothing has come by then, and the channel has to be closed. The time is added up from short
+     * waits, at least one, so a pause of this process does not count against the agent.
+     */
     Optional<Inbound> receive(Duration patience) throws InterruptedException {
-        return Optional.ofNullable(inbound.poll(patience.toMillis(), TimeUnit.MILLISECONDS));
+        var next = new FutureTask<>(this::receive);
+        threads.execute(next);
+        var leftMillis = patience.toMillis();
+        do {
+            try {
+                return Optional.of(next.get(WAIT_MILLIS, TimeUnit.MILLISECONDS));
+            } catch (TimeoutException notYet) {
+                leftMillis -= WAIT_MILLIS;
+            } catch (ExecutionException failed) {
+                return Optional.of(new Inbound.Broken("the connection broke: " + failed.getCause()));
+            }
+        } while (leftMillis > 0);
+        return Optional.empty();
     }
 
     @Override
@@ -69,43 +97,32 @@ final class AgentChannel implements AutoCloseable {
         } catch (IOException alreadyGone) {
             // It was to be closed.
         }
-        // The reader may be waiting for room.
-        inbound.clear();
-    }
-
-    private void readAll() {
-        try {
-            inbound.put(readUntilEnd());
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private Inbound readUntilEnd() throws InterruptedException {
-        try (var in = new BufferedInputStream(channel.getInputStream())) {
-            for (var line = readLine(in); line.isPresent(); line = readLine(in)) {
-                inbound.put(new Inbound.Said(AgentLines.read(line.get())));
-            }
-            return new Inbound.Ended("the agent closed the channel");
-        } catch (IllegalArgumentException | StreamCorruptedException notOurLanguage) {
-            return new Inbound.Ended("the agent sent an invalid message: " + notOurLanguage.getMessage());
-        } catch (IOException broken) {
-            return new Inbound.Broken("the connection broke: " + broken.getMessage());
-        }
     }
 
     /** A line without its end; empty at the end of the stream. */
-    private static Optional<byte[]> readLine(InputStream in) throws IOException {
+    private Optional<byte[]> readLine() throws IOException {
         var line = new ByteArrayOutputStream();
-        for (var next = in.read(); next >= 0; next = in.read()) {
-            if (next == '\n') {
-                return Optional.of(line.toByteArray());
+        while (true) {
+            if (position == limit) {
+                var read = channel.getInputStream().read(chunk);
+                if (read < 0) {
+                    return Optional.empty();
+                }
+                position = 0;
+                limit = read;
             }
-            if (line.size() == AgentLines.LONGEST) {
+            var end = position;
+            while (end < limit && chunk[end] != '\n') {
+                end++;
+            }
+            line.write(chunk, position, end - position);
+            if (line.size() > AgentLines.LONGEST) {
                 throw new StreamCorruptedException("a line is longer than " + AgentLines.LONGEST + " bytes");
             }
-            line.write(next);
+            position = Math.min(end + 1, limit);
+            if (end < limit) {
+                return Optional.of(line.toByteArray());
+            }
         }
-        return Optional.empty();
     }
 }

@@ -265,8 +265,8 @@ record Attachment(
             channel.close();
             return new Greeting.Unanswered("it closed the connection: " + deaf.getMessage());
         }
-        while (true) {
-            var heard = channel.receive(patience.minusNanos(ticker.nanos() - began));
+        for (var left = patience; ; left = patience.minusNanos(ticker.nanos() - began)) {
+            var heard = channel.receive(left);
             if (heard.isEmpty()) {
                 channel.close();
                 return new Greeting.Unanswered("it does not answer");

@@ -6,6 +6,7 @@ import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.TcpProbe;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,6 +27,9 @@ import java.util.function.Consumer;
 /** Reaches nodes over SSH. One for all nodes; every link and every fence is a connection of its own. */
 public final class SshConnector implements NodeConnector, AutoCloseable {
 
+    private static final int CONNECTS_AT_ONCE = 16;
+    private static final Duration LONGEST_TURN = Duration.ofSeconds(2);
+
     private final SshSettings settings;
     private final AgentInstallation installation;
     private final AgentBuild build;
@@ -35,6 +40,14 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
             ToAgent.PROTOCOL_VERSION, "matriarch " + new RandomIds().next().value());
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("ssh-", 0).factory());
+
+    /** Two queues, so that hosts which stay down do not delay the others. A fence waits in neither. */
+    private final ConnectQueue firstAttempts = new ConnectQueue(CONNECTS_AT_ONCE, LONGEST_TURN, threads);
+
+    private final ConnectQueue retries = new ConnectQueue(CONNECTS_AT_ONCE, LONGEST_TURN, threads);
+
+    /** Instances whose last attempt has not reached the agent. */
+    private final Set<InstanceId> attempted = ConcurrentHashMap.newKeySet();
 
     /** One for each machine and each cluster. They are few, so none is ever removed. */
     private final Map<String, Lock> locks = new ConcurrentHashMap<>();
@@ -115,6 +128,14 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+    }
+
+    ConnectQueue.Place awaitTurn(InstanceId instance) throws InterruptedException {
+        return (attempted.add(instance) ? firstAttempts : retries).enter();
+    }
+
+    void noteAttached(InstanceId instance) {
+        attempted.remove(instance);
     }
 
     SshSession connect(NodeProfile profile) throws SshFailure {

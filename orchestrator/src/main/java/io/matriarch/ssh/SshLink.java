@@ -110,6 +110,10 @@ final class SshLink implements Link {
         }
     }
 
+    private synchronized boolean isOver() {
+        return over;
+    }
+
     private synchronized boolean isAttached() {
         return attached;
     }
@@ -136,12 +140,20 @@ final class SshLink implements Link {
     }
 
     private void connectAndListen() throws SshFailure, InterruptedException {
-        var ssh = connector.connect(profile);
-        if (!adopt(ssh)) {
-            ssh.close();
-            return;
+        SshSession ssh;
+        Attachment.Attached there;
+        try (var _ = connector.awaitTurn(profile.instance())) {
+            if (isOver()) {
+                return;
+            }
+            ssh = connector.connect(profile);
+            if (!adopt(ssh)) {
+                ssh.close();
+                return;
+            }
+            there = connector.attachment(ssh, profile, this::progress).attach(profile, stoppedAgent);
         }
-        var there = connector.attachment(ssh, profile, this::progress).attach(profile, stoppedAgent);
+        connector.noteAttached(profile.instance());
         try (var channel = there.channel()) {
             synchronized (this) {
                 attached = true;
@@ -150,13 +162,15 @@ final class SshLink implements Link {
                 return;
             }
             tell(new LinkEvent.Attached(there.welcome()));
-            listen(channel);
+            listen(ssh, channel);
         }
     }
 
-    private void listen(AgentChannel channel) throws SshFailure, InterruptedException {
+    private void listen(SshSession ssh, AgentChannel channel) throws SshFailure, InterruptedException {
         while (true) {
-            switch (channel.receive()) {
+            var inbound = channel.receive();
+            ssh.noteReceived();
+            switch (inbound) {
                 case Inbound.Said(var message) ->
                     tell(new LinkEvent.Received(connector.configs().guard().annotated(profile.instance(), message)));
                 case Inbound.Ended(var why) -> throw new SshFailure(Reach.AGENT_UNREACHABLE, why);

@@ -2,6 +2,7 @@ package io.matriarch.ssh;
 
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.runtime.Pause;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -16,12 +17,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
-import net.schmizz.keepalive.KeepAliveProvider;
-import net.schmizz.keepalive.KeepAliveRunner;
 import net.schmizz.sshj.DefaultConfig;
 import net.schmizz.sshj.SSHClient;
 import net.schmizz.sshj.common.LoggerFactory;
@@ -33,9 +33,6 @@ import org.slf4j.helpers.NOPLogger;
 
 /** One SSH connection to one node. Calls block, each for a bounded time; closing it from another thread ends them. */
 final class SshSession implements AutoCloseable {
-
-    /** More than a stall of sshd that is tolerated; a lost host is noticed sooner by a probe. */
-    private static final int UNANSWERED_KEEPALIVES = 6;
 
     private static final int UPLOAD_CHUNK_BYTES = 32 * 1024;
 
@@ -52,6 +49,10 @@ final class SshSession implements AutoCloseable {
         }
     };
 
+    /** Shared, because making one tries out every cipher. */
+    private static final DefaultConfig CONFIG = config();
+
+    private final AtomicLong received = new AtomicLong();
     private final SshSettings settings;
     private final SshRoute route;
     private final ExecutorService threads;
@@ -64,8 +65,8 @@ final class SshSession implements AutoCloseable {
         this.settings = settings;
         this.route = route;
         this.threads = threads;
-        this.client = new SSHClient(config());
-        this.outer = settings.access().jumpHost().isPresent() ? new SSHClient(config()) : client;
+        this.client = new SSHClient(CONFIG);
+        this.outer = settings.access().jumpHost().isPresent() ? new SSHClient(CONFIG) : client;
     }
 
     /** Connects, verifies the host's key and logs in. */
@@ -111,6 +112,10 @@ final class SshSession implements AutoCloseable {
             noticeVanishedHost(client.getSocket());
         }
         SshLogin.authenticate(client, route.login(), route.endpoint(), settings);
+        Stream.of(client, outer)
+                .distinct()
+                .forEach(
+                        hop -> threads.execute(new Keepalives(hop, settings.keepAliveEvery(), received, Pause.real())));
     }
 
     private void prepare(SSHClient hop, TrustedHosts trusted) {
@@ -119,11 +124,11 @@ final class SshSession implements AutoCloseable {
         hop.getTransport()
                 .setTimeoutMs(Math.toIntExact(settings.connectPatience().toMillis()));
         hop.getConnection().setTimeoutMs(Math.toIntExact(settings.callPatience().toMillis()));
-        if (hop.getConnection().getKeepAlive() instanceof KeepAliveRunner keepAlive) {
-            keepAlive.setKeepAliveInterval(
-                    Math.toIntExact(settings.keepAliveEvery().toSeconds()));
-            keepAlive.setMaxAliveCount(UNANSWERED_KEEPALIVES);
-        }
+    }
+
+    /** The agent has sent something, so the connection needs no keepalive. */
+    void noteReceived() {
+        received.incrementAndGet();
     }
 
     private void checkSudo() throws SshFailure {
@@ -352,7 +357,6 @@ final class SshSession implements AutoCloseable {
 
     private static DefaultConfig config() {
         var config = new DefaultConfig();
-        config.setKeepAliveProvider(KeepAliveProvider.KEEP_ALIVE);
         config.setLoggerFactory(SILENCE);
         return config;
     }

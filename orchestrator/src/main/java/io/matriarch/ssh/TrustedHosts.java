@@ -4,6 +4,7 @@ import io.matriarch.node.NodeConnector.Reach;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.PublicKey;
 import java.util.List;
 import java.util.Optional;
@@ -11,14 +12,23 @@ import net.schmizz.sshj.common.KeyType;
 import net.schmizz.sshj.common.SecurityUtils;
 import net.schmizz.sshj.transport.verification.HostKeyVerifier;
 import net.schmizz.sshj.transport.verification.OpenSSHKnownHosts;
+import org.jspecify.annotations.Nullable;
 
 /** Says whether a host's key is the one in the known-hosts file, and keeps the reason when it is not. */
 final class TrustedHosts implements HostKeyVerifier {
 
     private static final int STANDARD_PORT = 22;
 
+    /** The file that was parsed last. With thousands of lines, that takes far longer than a login. */
+    private static @Nullable Parsed last;
+
+    private record Parsed(List<Object> version, OpenSSHKnownHosts hosts) {}
+
     private final Path file;
+
+    /** Shared with other connections, and its own lock: entries with hashed names are not thread-safe. */
     private final OpenSSHKnownHosts known;
+
     private volatile Optional<String> refusal = Optional.empty();
 
     private TrustedHosts(Path file, OpenSSHKnownHosts known) {
@@ -26,16 +36,25 @@ final class TrustedHosts implements HostKeyVerifier {
         this.known = known;
     }
 
-    /** Reads the file anew, so that a key which somebody has just added counts at the next try. */
+    /** Reads the file anew if it has changed, so that a key which somebody has just added counts at the next try. */
     static TrustedHosts readFrom(Path file) throws SshFailure {
         if (!Files.isReadable(file)) {
             throw new SshFailure(Reach.REFUSED, "the known-hosts file " + file + " cannot be read: no host is trusted");
         }
         try {
-            return new TrustedHosts(file, new OpenSSHKnownHosts(file.toFile(), SshSession.SILENCE));
+            return new TrustedHosts(file, parse(file));
         } catch (IOException unreadable) {
             throw new SshFailure(Reach.REFUSED, "the known-hosts file " + file + " cannot be read", unreadable);
         }
+    }
+
+    private static synchronized OpenSSHKnownHosts parse(Path file) throws IOException {
+        var now = Files.readAttributes(file, BasicFileAttributes.class);
+        var version = List.<Object>of(file, now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey()));
+        if (last == null || !last.version().equals(version)) {
+            last = new Parsed(version, new OpenSSHKnownHosts(file.toFile(), SshSession.SILENCE));
+        }
+        return last.hosts();
     }
 
     /** Why the last key was refused. */
@@ -46,9 +65,11 @@ final class TrustedHosts implements HostKeyVerifier {
     @Override
     public boolean verify(String host, int port, PublicKey key) {
         // As ssh does: without an entry for this port, the entry for the host alone counts.
-        if (known.verify(host, port, key)
-                || (known.findExistingAlgorithms(host, port).isEmpty() && known.verify(host, STANDARD_PORT, key))) {
-            return true;
+        synchronized (known) {
+            if (known.verify(host, port, key)
+                    || (known.findExistingAlgorithms(host, port).isEmpty() && known.verify(host, STANDARD_PORT, key))) {
+                return true;
+            }
         }
         var recorded = !findExistingAlgorithms(host, port).isEmpty();
         refusal = Optional.of("the host key of %s port %d (%s %s) is %s in %s"
@@ -64,7 +85,9 @@ final class TrustedHosts implements HostKeyVerifier {
 
     @Override
     public List<String> findExistingAlgorithms(String host, int port) {
-        var forPort = known.findExistingAlgorithms(host, port);
-        return forPort.isEmpty() ? known.findExistingAlgorithms(host, STANDARD_PORT) : forPort;
+        synchronized (known) {
+            var forPort = known.findExistingAlgorithms(host, port);
+            return forPort.isEmpty() ? known.findExistingAlgorithms(host, STANDARD_PORT) : forPort;
+        }
     }
 }

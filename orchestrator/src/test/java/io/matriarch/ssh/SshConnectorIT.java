@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +61,7 @@ class SshConnectorIT {
     private Path local;
     private TestSshd sshd;
     private SshConnector connector;
+    private Ticker ticker = Ticker.system();
     private final Secrets secrets = new Secrets();
 
     @BeforeEach
@@ -191,6 +193,17 @@ class SshConnectorIT {
         var again = open(FIRST);
         assertThat(again.attached().processId()).isNotEqualTo(process);
         assertThat(isGone(process)).isTrue();
+    }
+
+    @Test
+    void keepsAnAgentWhenTheOrchestratorIsPausedWhileGreetingIt() throws IOException {
+        var process = open(FIRST).attached().processId();
+        connector.close();
+        var nanos = new AtomicLong();
+        ticker = () -> nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+        connector = connector("one");
+
+        assertThat(open(FIRST).attached().processId()).isEqualTo(process);
     }
 
     @Test
@@ -567,7 +580,7 @@ class SshConnectorIT {
                 Optional.empty(),
                 new EtcdChoice(List.of("http://127.0.0.1:2379")),
                 Duration.ofSeconds(10));
-        return new SshConnector(settings, installation, secrets, Ticker.system());
+        return new SshConnector(settings, installation, secrets, ticker);
     }
 
     private Heard open(InstanceId instance) {
