@@ -3,6 +3,8 @@ package io.matriarch.persistence.journal;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -14,6 +16,11 @@ public final class JdbcJournalHead implements JournalHead {
     private static final Logger log = LoggerFactory.getLogger(JdbcJournalHead.class);
     private static final String HIGHEST =
             "SELECT MAX(\"sequence_number\") FROM \"event_journal\" WHERE \"persistence_id\" = ?";
+
+    private static final long TURN_TIMEOUT_SECONDS = 5;
+
+    /** Every cluster asks. One at a time, so that the writes of events do not wait for a connection behind them. */
+    private final Semaphore turn = new Semaphore(1, true);
 
     private final Transactions transactions;
     private final Executor blocking;
@@ -27,9 +34,25 @@ public final class JdbcJournalHead implements JournalHead {
     @Override
     public void ask(String persistenceId, Consumer<OptionalLong> answered) {
         try {
-            blocking.execute(() -> answered.accept(read(persistenceId)));
+            blocking.execute(() -> answered.accept(readInTurn(persistenceId)));
         } catch (RejectedExecutionException closing) {
             answered.accept(OptionalLong.empty());
+        }
+    }
+
+    private OptionalLong readInTurn(String persistenceId) {
+        try {
+            if (!turn.tryAcquire(TURN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                return OptionalLong.empty();
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return OptionalLong.empty();
+        }
+        try {
+            return read(persistenceId);
+        } finally {
+            turn.release();
         }
     }
 
