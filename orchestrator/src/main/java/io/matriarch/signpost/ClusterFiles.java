@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One file a cluster, in a directory that a program watches. It never sees half a file. */
 final class ClusterFiles {
@@ -22,6 +25,16 @@ final class ClusterFiles {
     private final Path directory;
     private final String suffix;
     private final Function<ClusterState, String> content;
+
+    /** Both are kept from one call to the next, which comes every second and mostly finds nothing new. */
+    private Map<ClusterName, Rendered> rendered = Map.of();
+
+    private Map<Path, Found> found = new HashMap<>();
+
+    private record Rendered(long sequence, Path file, String text) {}
+
+    /** A file's text, and what shows that it is still the same. */
+    private record Found(FileTime modified, long size, String text) {}
 
     /**
      * @param directory made when it is not there
@@ -39,8 +52,9 @@ final class ClusterFiles {
      * @param silent those of whom nothing is known at the moment: their files stay as they are
      */
     void keep(List<ClusterView> clusters, Collection<ClusterName> silent) throws IOException {
-        var wanted = new TreeMap<Path, String>();
-        clusters.forEach(view -> wanted.put(file(view.state().name()), HEAD + content.apply(view.state())));
+        rendered =
+                clusters.stream().collect(Collectors.toMap(view -> view.state().name(), this::render));
+        var wanted = rendered.values().stream().collect(Collectors.toMap(Rendered::file, Rendered::text));
         Files.createDirectories(directory);
         var present = ours();
         silent.forEach(cluster -> present.remove(file(cluster)));
@@ -51,6 +65,7 @@ final class ClusterFiles {
         }
         for (var file : wanted.entrySet()) {
             if (!file.getValue().equals(present.get(file.getKey()))) {
+                found.remove(file.getKey());
                 write(file.getKey(), file.getValue());
             }
         }
@@ -68,18 +83,37 @@ final class ClusterFiles {
         return directory.resolve(cluster + suffix);
     }
 
-    private SortedMap<Path, String> ours() throws IOException {
-        var present = new TreeMap<Path, String>();
+    private Rendered render(ClusterView view) {
+        var last = rendered.get(view.state().name());
+        return last != null && last.sequence() == view.sequence()
+                ? last
+                : new Rendered(view.sequence(), file(view.state().name()), HEAD + content.apply(view.state()));
+    }
+
+    private Found read(Path file) throws IOException {
+        var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        var last = found.get(file);
+        return last != null && last.modified().equals(attributes.lastModifiedTime()) && last.size() == attributes.size()
+                ? last
+                : new Found(attributes.lastModifiedTime(), attributes.size(), Files.readString(file));
+    }
+
+    private Map<Path, String> ours() throws IOException {
+        var all = new HashMap<Path, Found>();
+        var present = new HashMap<Path, String>();
         try (var files = Files.newDirectoryStream(directory, "*" + suffix)) {
             for (var file : files) {
                 var name = String.valueOf(file.getFileName());
-                var text = Files.readString(file);
+                var current = read(file);
+                all.put(file, current);
+                var text = current.text();
                 if (text.startsWith(HEAD)
                         && name.substring(0, name.length() - suffix.length()).indexOf('.') <= 0) {
                     present.put(file, text);
                 }
             }
         }
+        found = all;
         return present;
     }
 

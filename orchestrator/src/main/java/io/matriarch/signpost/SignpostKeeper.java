@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,8 @@ public final class SignpostKeeper implements AutoCloseable {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
+    private static final int MOST_NAMES = 10;
+
     /** No cluster has a dot in its name. */
     private static final String OTHER_NAMES = "other.names";
 
@@ -41,6 +44,8 @@ public final class SignpostKeeper implements AutoCloseable {
     private final Pause pause;
     private final Thread thread;
     private Optional<String> trouble = Optional.empty();
+    private List<Map.Entry<ClusterName, Long>> otherNamesAsOf = List.of();
+    private String otherNamesText = "";
 
     private SignpostKeeper(
             ClusterGateway clusters,
@@ -102,18 +107,31 @@ public final class SignpostKeeper implements AutoCloseable {
                     Stream.of(orchestrators::keep, () -> keepOtherNames(answered, silent)));
             note(kept.flatMap(files -> trouble(files).stream())
                     .findFirst()
-                    .or(() -> Optional.of("no response from " + silent).filter(_ -> !silent.isEmpty())));
+                    .or(() ->
+                            Optional.of(silent).filter(some -> !some.isEmpty()).map(SignpostKeeper::noResponse)));
         } catch (ExecutionException unread) {
             note(Optional.of("cannot read the list of clusters from the journal"));
         }
     }
 
+    /** An overloaded orchestrator would otherwise log another list of hundreds of names every second. */
+    private static String noResponse(Collection<ClusterName> silent) {
+        return "no response from "
+                + (silent.size() > MOST_NAMES ? "more than %d clusters".formatted(MOST_NAMES) : silent);
+    }
+
     /** Who is silent may have declared some of them. */
     private void keepOtherNames(List<ClusterView> clusters, Collection<ClusterName> silent) throws IOException {
         if (silent.isEmpty()) {
-            ClusterFiles.keep(
-                    otherNames,
-                    HostNames.others(clusters.stream().map(ClusterView::state).toList()));
+            var sequences = clusters.stream()
+                    .map(view -> Map.entry(view.state().name(), view.sequence()))
+                    .toList();
+            if (!sequences.equals(otherNamesAsOf)) {
+                otherNamesText = HostNames.others(
+                        clusters.stream().map(ClusterView::state).toList());
+                otherNamesAsOf = sequences;
+            }
+            ClusterFiles.keep(otherNames, otherNamesText);
         }
     }
 

@@ -143,6 +143,23 @@ class SignpostsTest {
     }
 
     @Test
+    void areRestoredWhenChangedOrDeletedByHand() throws IOException {
+        var clusters = List.of(cluster(Periphery.NONE));
+        var file = directory.resolve("pg-test.yml");
+        files.keep(clusters, List.of());
+        files.keep(clusters, List.of());
+        var written = Files.readString(file);
+
+        Files.writeString(file, ClusterFiles.HEAD);
+        files.keep(clusters, List.of());
+        assertThat(file).hasContent(written);
+
+        Files.delete(file);
+        files.keep(clusters, List.of());
+        assertThat(file).hasContent(written);
+    }
+
+    @Test
     void followAllThatAnswerWhileOneDoesNot() throws IOException {
         var clusters = new FakeClusters();
         var silent = new ClusterName("pg-silent");
