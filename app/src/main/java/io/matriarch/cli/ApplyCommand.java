@@ -1,5 +1,6 @@
 package io.matriarch.cli;
 
+import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.protocol.id.ClusterName;
@@ -80,8 +81,8 @@ final class ApplyCommand extends ClientCommand {
                     plan.clusters()
                             .forEach(cluster -> cluster.answer()
                                     .filter(answer -> answer.operation().isPresent())
-                                    .ifPresent(answer -> new OperationStory(server, shell())
-                                            .follow(new ClusterName(cluster.name()), answer, timeout)));
+                                    .ifPresent(
+                                            answer -> follow(server, plan, new ClusterName(cluster.name()), answer)));
                     var built = new BuildProgress(server, shell()).await(plan, timeout);
                     awaitRepairs(server, request.asDryRun(), plan);
                     return built;
@@ -92,6 +93,15 @@ final class ApplyCommand extends ClientCommand {
                 .distinct()
                 .forEach(advice -> shell().say("warning: " + advice));
         InstanceTable.lines(rows).forEach(shell()::say);
+    }
+
+    private void follow(ServerClient server, ApplyBody plan, ClusterName cluster, AnswerBody answer) {
+        var story = new OperationStory(server, shell());
+        if (BuildProgress.isLarge(plan)) {
+            story.followAtOnce(cluster, answer, timeout);
+        } else {
+            story.follow(cluster, answer, timeout);
+        }
     }
 
     /** What was changed by hand is as declared again when nobody finds it any more. What cannot be repaired the progress has told. */

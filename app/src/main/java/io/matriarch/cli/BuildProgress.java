@@ -9,14 +9,28 @@ import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Watches clusters until each instance of theirs is well: one line whenever an instance has come further. */
+/**
+ * Watches clusters until each instance of theirs is well: one line whenever an instance has come further, or for a large inventory one line for
+ * all of them.
+ */
 final class BuildProgress {
 
     private static final Duration POLL = Duration.ofMillis(250);
+
+    /** With more clusters than these, all are read in one request, less often, and progress is a count. */
+    private static final int FEW_CLUSTERS = 10;
+
+    private static final Duration POLL_MANY = Duration.ofSeconds(2);
+
+    /** An unchanged count is repeated after this. */
+    private static final Duration SAME_COUNT = Duration.ofSeconds(15);
+
+    private static final int MOST_NAMED = 30;
 
     /** A copy reports its progress all the time; people need not see all of it. */
     private static final Duration SAME_STATE = Duration.ofSeconds(2);
@@ -28,6 +42,8 @@ final class BuildProgress {
     private final Shell shell;
     private final Map<String, Shown> shown = new HashMap<>();
     private final long startedAt;
+    private String lastCount = "";
+    private long lastCountAt;
 
     BuildProgress(ServerClient server, Shell shell) {
         this.server = server;
@@ -45,8 +61,12 @@ final class BuildProgress {
         var giveUpAt = shell.deadline(timeout);
         var triesUntil = Long.MAX_VALUE;
         while (true) {
-            var seen = look(plan);
-            seen.rows().forEach(this::tell);
+            var seen = look(plan, giveUpAt);
+            if (isLarge(plan)) {
+                tellCount(seen);
+            } else {
+                seen.rows().forEach(this::tell);
+            }
             if (seen.isDone()) {
                 seen.lacksSoftwareFor()
                         .forEach(what ->
@@ -65,21 +85,38 @@ final class BuildProgress {
             if (shell.isPast(giveUpAt)) {
                 throw CliFailure.failed(
                         "timed out after %s; the operation continues on the server, see matriarch list. Still waiting for: %s"
-                                .formatted(Amounts.seconds(timeout), String.join(", ", seen.unwell())));
+                                .formatted(Amounts.seconds(timeout), abridged(seen.unwell())));
             }
-            shell.rest(POLL);
+            shell.rest(isLarge(plan) ? POLL_MANY : POLL);
         }
     }
 
+    static boolean isLarge(ApplyBody plan) {
+        return plan.clusters().size() > FEW_CLUSTERS;
+    }
+
+    private static String abridged(List<String> all) {
+        var more = all.size() - MOST_NAMED;
+        return more > 0
+                ? "%s and %d more".formatted(String.join(", ", all.subList(0, MOST_NAMED)), more)
+                : String.join(", ", all);
+    }
+
     /** Only at the declared instances: what else belongs to a cluster is not what is waited for. */
-    private Built look(ApplyBody plan) {
+    private Built look(ApplyBody plan, long giveUpAt) {
         var rows = new ArrayList<RowBody>();
         var pending = new ArrayList<String>();
         var shortfalls = new ArrayList<ShortfallBody>();
-        var declared = new ArrayList<String>();
+        var declared = new HashSet<String>();
+        var listed = new HashMap<String, ClusterBody>();
+        if (isLarge(plan)) {
+            for (var body : listAll(giveUpAt)) {
+                listed.put(body.name(), body);
+            }
+        }
         for (var cluster : plan.clusters()) {
-            var path = Paths.cluster(new ClusterName(cluster.name()));
-            var body = new Patience(shell).ask(() -> server.get(path, ClusterBody.class));
+            var body = listed.computeIfAbsent(
+                    cluster.name(), name -> get(Paths.cluster(new ClusterName(name)), ClusterBody.class));
             declared.addAll(cluster.instances());
             rows.addAll(body.rows());
             pending.addAll(body.contents().pending());
@@ -89,6 +126,38 @@ final class BuildProgress {
         pending.retainAll(declared);
         shortfalls.removeIf(lack -> !declared.contains(lack.instance()));
         return new Built(declared.size(), rows, pending, shortfalls);
+    }
+
+    /** The list fails when one cluster answers late, as it may while hundreds are being built. That delays the wait and does not end it. */
+    private ClusterBody[] listAll(long giveUpAt) {
+        while (true) {
+            try {
+                return get(Paths.CLUSTERS, ClusterBody[].class);
+            } catch (CliFailure failure) {
+                if (failure.exitCode() != ExitCode.FAILED || shell.isPast(giveUpAt)) {
+                    throw failure;
+                }
+                shell.warn("cannot read the progress, still waiting: " + failure.sentence());
+                shell.rest(POLL_MANY);
+            }
+        }
+    }
+
+    private <T> T get(String path, Class<T> type) {
+        return new Patience(shell).ask(() -> server.get(path, type));
+    }
+
+    private void tellCount(Built seen) {
+        var now = shell.ticker().nanos();
+        var waiting = seen.unwell();
+        var count = "%d of %d instances are ready".formatted(seen.declared() - waiting.size(), seen.declared());
+        if (count.equals(lastCount) && now - lastCountAt < SAME_COUNT.toNanos()) {
+            return;
+        }
+        lastCount = count;
+        lastCountAt = now;
+        var example = waiting.isEmpty() ? "" : "; " + waiting.getFirst();
+        shell.say(String.format(Locale.ROOT, "%8.1f s  %s%s", (now - startedAt) / 1e9, count, example));
     }
 
     private void tell(RowBody row) {

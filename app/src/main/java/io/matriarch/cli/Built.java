@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import io.matriarch.http.wire.ContentsBody.ShortfallBody;
 import io.matriarch.http.wire.RowBody;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,9 +46,8 @@ record Built(int declared, List<RowBody> rows, List<String> pending, List<Shortf
                                 row.instance(),
                                 row.state(),
                                 row.note().map(" (%s)"::formatted).orElse("")));
-        var contents = pending.stream()
-                .filter(instance -> rows.stream().anyMatch(row -> row.instance().equals(instance) && row.isWell()))
-                .map("%s has roles or databases pending"::formatted);
+        var well = rows.stream().filter(RowBody::isWell).map(RowBody::instance).collect(Collectors.toSet());
+        var contents = pending.stream().filter(well::contains).map("%s has roles or databases pending"::formatted);
         return Stream.concat(servers, contents).toList();
     }
 }

@@ -37,10 +37,17 @@ final class OperationStory {
 
     /** Follows the operation in {@code answer} for at most {@code timeout} and returns what to exit with. */
     int follow(ClusterName cluster, AnswerBody answer, Duration timeout) {
+        if (answer.operation().isPresent()) {
+            shell.rest(FIRST_REST);
+        }
+        return followAtOnce(cluster, answer, timeout);
+    }
+
+    /** As {@link #follow}, without the first pause: for one of many operations that run side by side. */
+    int followAtOnce(ClusterName cluster, AnswerBody answer, Duration timeout) {
         if (answer.operation().isEmpty()) {
             return begin(answer);
         }
-        shell.rest(FIRST_REST);
         begin(answer);
         var started = first(answer);
         var operation = new OperationId(answer.operation().get());

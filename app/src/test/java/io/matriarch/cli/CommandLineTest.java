@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -374,6 +375,34 @@ class CommandLineTest {
                 .contains("pg-new-1  leader initializing")
                 .contains("pg-new-1  leader running")
                 .contains("CLUSTER  INSTANCE");
+    }
+
+    @Test
+    void countsTheInstancesOfALargeInventoryInsteadOfNamingEach() throws Exception {
+        var text = new StringBuilder("all:\n  children:\n");
+        var clusters = IntStream.rangeClosed(1, 12)
+                .mapToObj(i -> new ClusterName("pg-n" + i))
+                .toList();
+        for (var cluster : clusters) {
+            var address = "127.1.0." + (clusters.indexOf(cluster) + 1);
+            text.append("    %s: { hosts: { %s: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: %s } }\n"
+                    .formatted(cluster, address, cluster));
+            api.clusters.show(cluster, TestApi.row(cluster.instance(1), address, "leader", "running"));
+        }
+        api.clusters.react((name, command) -> api.clusters.accepted(
+                name, null, new ClusterRegistered(name, io.matriarch.protocol.spec.ClusterSettings.defaults(), START)));
+        var last = clusters.getLast();
+        api.clusters.show(last, TestApi.row(last.instance(1), "127.1.0.12", "replica", "connecting"));
+        whileItWaits =
+                once(() -> api.clusters.show(last, TestApi.row(last.instance(1), "127.1.0.12", "leader", "running")));
+
+        var result = matriarch(
+                "apply", Files.writeString(directory.resolve("many.yml"), text).toString());
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out())
+                .contains("11 of 12 instances are ready; pg-n12-1 is connecting", "12 of 12 instances are ready")
+                .doesNotContain("pg-n1-1  leader running");
     }
 
     @Test

@@ -52,6 +52,12 @@ final class ApplyResource {
     /** The kind of a step that only tells of something. */
     private static final String DRIFT = "drift";
 
+    /** Each waits for the journal. More would only queue there, ahead of the decisions of running clusters, until they time out. */
+    private static final int COMMANDS_AT_ONCE = 16;
+
+    /** Each waits for a primary, for up to 5 s. */
+    private static final int DRIFT_CHECKS_AT_ONCE = 128;
+
     private final ClusterGateway gateway;
     private final DeclaredSecrets secrets;
     private final Journal journal;
@@ -117,20 +123,20 @@ final class ApplyResource {
 
     /** What somebody has changed by hand on the leaders of clusters that are declared and there. */
     private CompletionStage<SortedMap<ClusterName, DriftReport>> drifts(Inventory inventory, List<ClusterView> views) {
-        var asked = new TreeMap<ClusterName, CompletableFuture<DriftReport>>();
-        views.stream()
+        var names = views.stream()
                 .map(ClusterView::state)
                 .filter(state ->
                         state.lifecycle() == Lifecycle.MANAGED && state.leader().isPresent())
                 .map(ClusterState::name)
                 .filter(name -> inventory.cluster(name).isPresent())
-                .forEach(name -> asked.put(name, gateway.drift(name).toCompletableFuture()));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> {
-                    var drifts = new TreeMap<ClusterName, DriftReport>();
-                    asked.forEach((name, answer) -> drifts.put(name, answer.join()));
-                    return drifts;
-                });
+                .toList();
+        return Bounded.map(names, DRIFT_CHECKS_AT_ONCE, gateway::drift).thenApply(reports -> {
+            var drifts = new TreeMap<ClusterName, DriftReport>();
+            for (var i = 0; i < names.size(); i++) {
+                drifts.put(names.get(i), reports.get(i));
+            }
+            return drifts;
+        });
     }
 
     private Draft draft(Inventory declared, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
@@ -207,17 +213,13 @@ final class ApplyResource {
 
     private CompletionStage<ApplyBody> carryOut(Draft draft) {
         return journal.async(() -> kept(draft))
-                .thenCompose(specs -> {
-                    var asked = specs.stream()
-                            .map(spec -> gateway.execute(spec.name(), new ClusterCommand.Apply(spec))
-                                    .thenApply(answer -> new Told(spec.name(), answer))
-                                    .toCompletableFuture())
-                            .toList();
-                    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                            .thenApply(all ->
-                                    asked.stream().map(CompletableFuture::join).toList());
-                })
+                .thenCompose(specs -> Bounded.map(specs, COMMANDS_AT_ONCE, this::command))
                 .thenApply(told -> draft.body(false, answers(told)));
+    }
+
+    private CompletionStage<Told> command(ClusterSpec spec) {
+        return gateway.execute(spec.name(), new ClusterCommand.Apply(spec))
+                .thenApply(answer -> new Told(spec.name(), answer));
     }
 
     /** Keeps the secrets and returns what may be journaled. */

@@ -98,7 +98,7 @@ final class Metrics implements AutoCloseable {
             byState(view)
                     .forEach((state, count) -> instanceRows.add(MultiGauge.Row.of(tags.and("state", state), count)));
             epochRows.add(MultiGauge.Row.of(tags, view.state().epoch().value()));
-            count(cluster, tags)
+            count(cluster, view.sequence(), tags)
                     .lastOutage()
                     .ifPresent(outage -> outageRows.add(MultiGauge.Row.of(tags, seconds(outage))));
         }
@@ -108,8 +108,11 @@ final class Metrics implements AutoCloseable {
         return registry.scrape(EXPOSITION);
     }
 
-    private JournalFigures count(ClusterName cluster, Tags tags) {
+    private JournalFigures count(ClusterName cluster, long sequence, Tags tags) {
         var before = figures.get(cluster);
+        if (before != null && before.sequence() == sequence) {
+            return before;
+        }
         if (before == null) {
             counter("matriarch.failovers", "Completed failovers", cluster, tags, f -> f.failovers());
             counter("matriarch.switchovers", "Completed switchovers", cluster, tags, f -> f.switchovers());
