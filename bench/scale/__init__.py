@@ -1,0 +1,1 @@
+"""What one orchestrator needs for a fleet of clusters."""

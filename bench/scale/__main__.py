@@ -1,0 +1,119 @@
+"""The command line of `bench/fleet`."""
+
+import argparse
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+from dataclasses import asdict
+from pathlib import Path
+
+from compare import HOME, machine, say
+from harness.commands import LabError, last_lines, run
+from harness.hosts import STOP_SIGNALS, interrupt
+from harness.options import at_least
+from scale.report import Run, table
+
+SSHD_VERSION = "2.20.1"
+STAND_INS = (
+    "The agents of all clusters but one are stand-ins in one JVM: "
+    "real SSH, agent protocol and leader keys, no PostgreSQL."
+)
+DESCRIPTION = f"""\
+Runs one orchestrator on one core, with its journal and etcd, and clusters of three instances.
+{STAND_INS}
+Measures apply, idle cost, list, an overload, a restart and a storm of lost primaries; then apply to closed ports.
+Fails if a healthy cluster changes its primary. All addresses are on loopback, in a network namespace. Needs root."""
+EXAMPLES = """\
+examples:
+  bench/fleet                                           about 7 minutes
+  bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
+
+
+def options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        "bench/fleet", description=DESCRIPTION, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    add = parser.add_argument
+    sizes = "the sizes of the fleet, one run each (default 100 1000)"
+    add("--clusters", type=at_least(1), nargs="*", default=[100, 1000], metavar="N", help=sizes)
+    closed = "clusters in the run with closed SSH ports; 0 skips it (default 1000)"
+    add("--unreachable", type=at_least(0), default=1000, metavar="N", help=closed)
+    add("--storm", type=at_least(1), default=100, metavar="N", help="primaries lost at once (default 100)")
+    add("--idle", type=at_least(1), default=10, metavar="SECONDS", help="settling time, and CPU sample (default 10)")
+    add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
+    out = "figures as JSON; logs go to a directory beside it"
+    add("--out", type=Path, default=HOME / "target" / "fleet.json", metavar="FILE", help=out)
+    return parser.parse_args()
+
+
+def checked(*command: str) -> str:
+    done = run(command, os.environ, 1200)
+    if done.returncode != 0:
+        raise LabError(f"{command[0]} failed: {last_lines(done.stdout, 5)}")
+    return done.stdout.strip()
+
+
+def ssh_server_libraries() -> Path:
+    directory = HOME / "target" / f"sshd-{SSHD_VERSION}"
+    for name in ("sshd-common", "sshd-core"):
+        if not (directory / f"{name}-{SSHD_VERSION}.jar").exists():
+            say(f"fetching {name} of Apache MINA SSHD")
+            artifact = f"-Dartifact=org.apache.sshd:{name}:{SSHD_VERSION}"
+            copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy"
+            checked("mvn", "-q", "-B", "-N", "-f", str(HOME), copy, artifact, f"-DoutputDirectory={directory}")
+    return directory
+
+
+def measure(product: Path, libraries: Path, asked: argparse.Namespace, clusters: int, reachable: bool) -> Run:
+    name = f"{clusters}" if reachable else f"{clusters}-unreachable"
+    directory = product.with_name(name)
+    settings = {"clusters": clusters, "reachable": reachable, "storm": asked.storm, "idle": asked.idle}
+    directory.mkdir()
+    namespaces = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--fork", "--kill-child"]
+    scenario = [sys.executable, "-sPB", "-m", "scale.scenario", str(product), str(libraries), str(directory)]
+    try:
+        subprocess.run([*namespaces, *scenario, json.dumps(settings)], check=True)
+        return Run(**json.loads((directory / "run.json").read_text()))
+    finally:
+        logs = asked.out.with_name(f"{asked.out.stem}-logs") / name
+        logs.mkdir(parents=True, exist_ok=True)
+        for log in directory.glob("*.log"):
+            shutil.copy(log, logs)
+        shutil.rmtree(directory, ignore_errors=True)
+
+
+def main() -> int:
+    asked = options()
+    plan = [(clusters, True) for clusters in dict.fromkeys(asked.clusters)]
+    plan += [(asked.unreachable, False)] if asked.unreachable else []
+    for number in STOP_SIGNALS:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, interrupt)
+    try:
+        libraries = ssh_server_libraries()
+        with tempfile.TemporaryDirectory(prefix="fleet-", dir="/var/tmp", ignore_cleanup_errors=True) as work:
+            Path(work).chmod(0o755)
+            product = Path(work) / "product"
+            checked(str(HOME / "lab" / "pin.sh"), str(asked.product.resolve()), str(product))
+            about = machine() | {"version": checked(str(product / "matriarch"), "--version"), "agents": STAND_INS}
+            runs = [measure(product, libraries, asked, *step) for step in plan]
+        asked.out.parent.mkdir(parents=True, exist_ok=True)
+        asked.out.write_text(json.dumps(about | {"runs": runs}, indent=2, default=asdict) + "\n")
+    except KeyboardInterrupt:
+        return 130
+    except (LabError, OSError, subprocess.CalledProcessError) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 1
+    print(f"{table(runs)}\n\n{STAND_INS}")
+    failures = [f"error: {each.title}: {failure}" for each in runs for failure in each.failures]
+    for failure in failures:
+        print(failure, file=sys.stderr)
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,165 @@
+"""The processes of one run. Only for use as process 1 of new network and process namespaces: they end with it."""
+
+import contextlib
+import json
+import os
+import shutil
+import socket
+import subprocess
+import time
+import urllib.request
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from harness.commands import LabError, last_lines, wait_until
+from scale import fleet
+from scale.fleet import REAL, STAND_IN_PORT, Cluster
+
+API = "http://127.0.0.1:7400"
+ETCD_PORT = 2379
+HEAP = "-Xmx1400m -Xmn128m"  # leaves room for threads and code in 2 GiB
+
+
+def listens(address: str, port: int) -> bool:
+    with socket.socket() as probe:
+        probe.settimeout(1)
+        return probe.connect_ex((address, port)) == 0
+
+
+def own_group() -> None:
+    """A session is a scheduling group, so a server with many threads cannot starve the others. `nice` carries over."""
+    group = Path("/proc/self/autogroup")
+    with contextlib.suppress(OSError):
+        niceness = os.nice(0) or group.read_text().split()[-1]
+        os.setsid()
+        group.write_text(str(niceness))
+
+
+def fetch(path: str) -> bytes:
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(API + path, timeout=60) as response:
+        return bytes(response.read())
+
+
+def get(path: str) -> Any:  # noqa: ANN401
+    return json.loads(fetch(path))
+
+
+def is_ready() -> bool:
+    try:
+        return bool(fetch("/readyz"))
+    except OSError:
+        return False
+
+
+class Servers:
+    def __init__(self, product: Path, libraries: Path, directory: Path) -> None:
+        if os.getpid() != 1 or [name for _, name in socket.if_nameindex() if name.startswith(("eth", "en"))]:
+            raise LabError("a run needs namespaces of its own; start it with bench/fleet")
+        self.product, self.libraries, self.directory = product, libraries, directory
+        self.environment = {name: os.environ[name] for name in ("PATH", "JAVA_HOME")}
+        # The orchestrator gets the last core. Everything else shares the others, where there are any.
+        cores = sorted(os.sched_getaffinity(0))
+        self.core = cores[-1]
+        os.sched_setaffinity(0, cores[:-1] or cores)
+        self.stand_ins: subprocess.Popen[str] | None = None
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/dev/shm"], check=True)
+
+    def start(self, name: str, *command: str, java_options: str = "") -> subprocess.Popen[bytes]:
+        with (self.directory / f"{name}.log").open("ab") as log:
+            environment = self.environment | {"JAVA_OPTS": java_options}
+            return subprocess.Popen(
+                command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=own_group
+            )
+
+    def await_port(self, name: str, address: str, port: int) -> None:
+        if not wait_until(lambda: listens(address, port), 120):
+            raise LabError(f"{name} does not listen: {last_lines((self.directory / f'{name}.log').read_text())}")
+
+    def prepare(self, clusters: Sequence[Cluster]) -> None:
+        """Writes keys and configuration, and starts etcd and the real cluster's sshd."""
+        here = self.directory
+        (here / "nodes").mkdir()
+        shutil.chown(here / "nodes", "postgres")
+        for key in ("id", "hostkey"):
+            subprocess.run(["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", here / key], check=True)
+        host_key = " ".join((here / "hostkey.pub").read_text().split()[:2])
+        (here / "known_hosts").write_text(fleet.known_hosts(clusters, host_key))
+        (here / "real.yml").write_text(fleet.inventory([REAL], ["pg_parameters: { shared_buffers: 64MB }"]))
+        (here / "fleet.yml").write_text(fleet.inventory(clusters, [f"ansible_port: {STAND_IN_PORT}"]))
+        (here / "matriarch.conf").write_text(f"""\
+matriarch.data-directory = "{here}/server"
+matriarch.journal.url = "jdbc:h2:file:{here}/server/journal"
+matriarch.etcd.endpoints = ["http://127.0.0.1:{ETCD_PORT}"]
+matriarch.ssh {{ identity-file = "{here}/id", known-hosts = "{here}/known_hosts" }}
+matriarch.node.base-directory = "{here}/nodes"
+""")
+        settings = [f"ListenAddress {address}" for address in REAL.addresses]
+        settings += [f"HostKey {here}/hostkey", f"AuthorizedKeysFile {here}/id.pub", "PidFile none", "StrictModes no"]
+        (here / "sshd.conf").write_text("\n".join([*settings, "UsePAM no", "PasswordAuthentication no", ""]))
+        Path("/run/sshd").mkdir(exist_ok=True)
+        self.start("sshd", "/usr/sbin/sshd", "-D", "-e", "-f", str(here / "sshd.conf"))
+        self.start("etcd", "etcd", "--data-dir", str(here / "etcd"))
+        self.await_port("sshd", REAL.addresses[0], 22)
+        self.await_port("etcd", "127.0.0.1", ETCD_PORT)
+
+    def write_aot_cache(self) -> None:
+        """As the launcher does after a build; it shortens the start of every client command."""
+        cache = self.product / "app" / "target" / "matriarch.aot"
+        if not cache.exists():
+            self.start(
+                "aot", str(self.product / "matriarch"), "list", java_options=f"-XX:AOTCacheOutput={cache}"
+            ).wait()
+
+    def start_stand_ins(self) -> None:
+        here = self.directory
+        command = [f"{os.environ['JAVA_HOME']}/bin/java", "-Xms512m", "-Xmx2g", "-XX:+UseSerialGC"]
+        command += ["--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"]
+        command += ["-Dmatriarch.log.level=ERROR"]
+        command += ["-cp", f"{self.product}/app/target/matriarch.jar:{self.libraries}/*"]
+        command += [str(Path(__file__).with_name("StandInHosts.java"))]
+        command += [str(STAND_IN_PORT), str(here / "hostkey"), str(here / "id.pub")]
+        with (here / "stand-ins.log").open("a") as log:
+            self.stand_ins = subprocess.Popen(
+                command,
+                env=self.environment,
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=log,
+                text=True,
+                preexec_fn=own_group,
+            )
+        self.await_port("stand-ins", "127.1.0.1", STAND_IN_PORT)
+
+    def counters(self, lost: Sequence[str] = ()) -> dict[str, int]:
+        """Those of the stand-ins, after telling them which instances are lost."""
+        if not (self.stand_ins and self.stand_ins.stdin and self.stand_ins.stdout):
+            return {}
+        print(*lost, file=self.stand_ins.stdin, flush=True)
+        if not (answer := self.stand_ins.stdout.readline()):
+            raise LabError("the stand-ins have exited")
+        return dict(json.loads(answer))
+
+    def lose_primaries(self, clusters: Sequence[Cluster]) -> None:
+        """Their hosts vanish: no packet is answered or refused."""
+        hosts = f"{clusters[0].addresses[0]}-{clusters[-1].addresses[0]}"
+        for side in ("--dst-range", "--src-range"):
+            subprocess.run(["iptables", "-A", "INPUT", "-m", "iprange", side, hosts, "-j", "DROP"], check=True)
+        self.counters([cluster.primary for cluster in clusters])
+
+    def start_orchestrator(self) -> subprocess.Popen[bytes]:
+        command = ["taskset", "--cpu-list", str(self.core), str(self.product / "matriarch"), "server"]
+        command += ["--config", str(self.directory / "matriarch.conf")]
+        server = self.start("server", *command, java_options=f"{HEAP} {os.environ.get('JAVA_OPTS', '')}")
+        if not wait_until(lambda: server.poll() is not None or is_ready(), 180, 0.25) or server.poll() is not None:
+            raise LabError(f"the orchestrator is not ready: {last_lines((self.directory / 'server.log').read_text())}")
+        return server
+
+    def command(self, name: str, *arguments: str) -> float:
+        """Runs the command line and returns how many seconds it took."""
+        began = time.monotonic()
+        if self.start(name, str(self.product / "matriarch"), *arguments).wait() != 0:
+            output = last_lines((self.directory / f"{name}.log").read_text())
+            raise LabError(f"matriarch {arguments[0]} failed after {time.monotonic() - began:.0f} s: {output[:300]}")
+        return time.monotonic() - began
