@@ -208,11 +208,16 @@ final class SeveralOrchestrators implements Clustering {
             LOG.warn("matriarch.etcd.endpoints is not set: after a network partition only a majority of the"
                     + " orchestrators continues without a restart");
         }
-        lock.flatMap(etcd -> leaseKey().flatMap(key -> etcd.check(key, ETCD_CHECK)))
+        lock.flatMap(etcd -> leaseKey().flatMap(key -> check(etcd, key)))
                 .ifPresent(reason -> LOG.warn(
                         "cannot write the split-brain lease under {} (matriarch.cluster.etcd-namespace): {}",
                         leasePrefix,
                         reason));
+    }
+
+    /** Twice, because on a busy host the first try is spent on loading classes. */
+    private static Optional<String> check(EtcdLock etcd, String key) {
+        return etcd.check(key, ETCD_CHECK).flatMap(_ -> etcd.check(key, ETCD_CHECK));
     }
 
     private void journalFailed(JournalException failure) {
