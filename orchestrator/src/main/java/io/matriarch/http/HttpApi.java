@@ -92,8 +92,8 @@ public final class HttpApi implements AutoCloseable {
                   server-header = "matriarch"
                   transparent-head-requests = on
                   request-timeout = 120s
-                  # Heartbeats keep streams of events from looking idle.
-                  idle-timeout = 60s
+                  # Longer than a request may take. Heartbeats keep streams of events from looking idle.
+                  idle-timeout = 125s
                   parsing {
                     # Each route has its own limit.
                     max-content-length = infinite
