@@ -29,7 +29,7 @@ Measures apply, idle cost, list, an overload, a restart and a storm of lost prim
 Fails if a healthy cluster changes its primary. All addresses are on loopback, in a network namespace. Needs root."""
 EXAMPLES = """\
 examples:
-  bench/fleet                                           about 7 minutes
+  bench/fleet
   bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
 
 
