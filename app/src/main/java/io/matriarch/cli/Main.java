@@ -119,6 +119,7 @@ public final class Main implements Runnable {
             new RemoveCommand(shell),
             new EventsCommand(shell),
             new ReplayCommand(shell),
+            JournalCommand.withSubcommands(shell),
         };
     }
 

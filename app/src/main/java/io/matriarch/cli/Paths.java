@@ -8,6 +8,7 @@ final class Paths {
 
     static final String CLUSTERS = "/v1/clusters";
     static final String APPLY = "/v1/apply";
+    static final String JOURNAL_BACKUP = "/v1/journal/backup";
 
     private Paths() {}
 

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,9 +55,7 @@ final class LostJournalSystemIT {
         try (var lab = Lab.build(NET, defaults.withBounds(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
             createTable(lab);
             var backup = directory.resolve("backup");
-            lab.orchestrator().kill();
-            Files.copy(JOURNAL, backup);
-            lab.orchestrator().start();
+            matriarch(lab, "journal", "backup", backup.toString());
             switchOverAndFailOver(lab);
 
             var facts = facts(lab);
@@ -86,9 +83,10 @@ final class LostJournalSystemIT {
                 awaitWrites(lab, clients);
                 assertThat(clients.failures()).isEmpty();
             }
+            switchOverAndFailOver(lab);
             lab.orchestrator().kill();
             lab.orchestrator().start();
-            switchOverAndFailOver(lab);
+            await(lab, "a restart that needs no adoption", lab::isWell);
             assertThat(facts(lab).passwords()).isEqualTo(facts.passwords());
             assertThat(eventTypes(lab)).containsOnlyOnce("journal-outdated", "cluster-adopted");
             matriarch(lab, "replay", lab.cluster().value(), "--verify");
@@ -148,7 +146,14 @@ final class LostJournalSystemIT {
 
     private void restartWith(Lab lab, Path backup) throws Exception {
         lab.orchestrator().kill();
-        Files.copy(backup, JOURNAL, StandardCopyOption.REPLACE_EXISTING);
+        Files.delete(JOURNAL);
+        matriarch(
+                lab,
+                "journal",
+                "restore",
+                backup.toString(),
+                "--config",
+                FILES.configuration().toString());
         lab.orchestrator().start();
     }
 

@@ -8,8 +8,10 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,12 +33,12 @@ public final class HttpApi implements AutoCloseable {
     private final Metrics metrics;
     private final ExecutorService blocking;
 
-    private HttpApi(ActorSystem<?> system, HttpSettings settings, HttpPorts ports) {
+    private HttpApi(ActorSystem<?> system, HttpSettings settings, BackupFile.Source backup, HttpPorts ports) {
         this.blocking = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("http-blocking-", 0).factory());
         var journal = new Journal(ports.log(), blocking);
         this.metrics = new Metrics(ports.gateway(), ports.log(), blocking);
-        this.routes = routes(ports, journal, metrics);
+        this.routes = routes(ports, journal, metrics, new JournalResource(backup, blocking));
         this.router = new Router(
                 routes,
                 new Guard(settings),
@@ -45,7 +47,7 @@ public final class HttpApi implements AutoCloseable {
                 Materializer.createMaterializer(system));
     }
 
-    private static List<Route> routes(HttpPorts ports, Journal journal, Metrics metrics) {
+    private static List<Route> routes(HttpPorts ports, Journal journal, Metrics metrics, JournalResource backups) {
         var routes = new ArrayList<Route>();
         routes.addAll(new ProbeResource(ports.ready()).routes());
         routes.addAll(metrics.routes());
@@ -55,6 +57,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new CommandResource(ports.gateway()).routes());
         routes.addAll(new EventResource(journal, new EventStream(ports.feed(), HEARTBEAT)).routes());
         routes.addAll(new AuditResource(ports.gateway(), journal).routes());
+        routes.addAll(backups.routes());
         return routes;
     }
 
@@ -64,7 +67,19 @@ public final class HttpApi implements AutoCloseable {
      * @return the server, or a failure when the address cannot be bound
      */
     public static CompletionStage<Running> start(ActorSystem<?> system, HttpSettings settings, HttpPorts ports) {
-        var api = new HttpApi(system, settings, ports);
+        return start(
+                system,
+                settings,
+                _ -> {
+                    throw new IOException("this server has no journal database");
+                },
+                ports);
+    }
+
+    /** The same with a journal database to back up. */
+    public static CompletionStage<Running> start(
+            ActorSystem<?> system, HttpSettings settings, BackupFile.Source backup, HttpPorts ports) {
+        var api = new HttpApi(system, settings, backup, ports);
         return Http.get(system)
                 .newServerAt(settings.host(), settings.port())
                 .withSettings(serverSettings(system))

@@ -14,6 +14,8 @@ import io.matriarch.http.HttpApi;
 import io.matriarch.http.HttpPorts;
 import io.matriarch.lease.EtcdLeaderWatch;
 import io.matriarch.persistence.audit.JdbcEventLog;
+import io.matriarch.persistence.backup.JournalCopy;
+import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JdbcIdempotencyKeys;
 import io.matriarch.persistence.journal.JdbcJournalHead;
 import io.matriarch.persistence.journal.JournalDatabase;
@@ -108,6 +110,7 @@ public final class Orchestrator implements AutoCloseable {
                 HttpApi.start(
                         system,
                         settings.http(),
+                        out -> JournalCopy.backup(journal.dataSource(), out, Progress.NONE),
                         new HttpPorts(
                                 clusters,
                                 eventLog,

@@ -165,7 +165,7 @@ public final class EventSentences {
             case ClusterRemovalStarted e -> "removing the cluster; its data %s".formatted(fate(e.deleteData()));
             case ClusterRemoved e -> "cluster removed; its data %s".formatted(fate(e.dataDeleted()));
             case JournalOutdated e ->
-                "the journal is older than the cluster; nothing is decided or sent to the agents until the inventory is applied";
+                "the journal is older than the cluster; nothing is decided or sent to the agents until the cluster is adopted, which requires `matriarch apply`";
             case ClusterAdopted e -> adopted(e);
         };
     }

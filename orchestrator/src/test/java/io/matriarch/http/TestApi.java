@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.ClusterView.Row;
 import io.matriarch.lease.EtcdChoice;
+import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.journal.MemoryIdempotencyKeys;
 import io.matriarch.protocol.agent.Secret;
@@ -55,6 +56,9 @@ public final class TestApi implements AutoCloseable {
     public final MemorySecrets secrets = new MemorySecrets();
     public volatile boolean ready = true;
     volatile Instant now = START;
+    /** What a backup of the journal consists of. */
+    public volatile BackupFile.Source journal = _ -> {};
+
     private final ActorSystem<Void> system;
     private final HttpApi.Running server;
     private final HttpClient client = HttpClient.newHttpClient();
@@ -75,6 +79,7 @@ public final class TestApi implements AutoCloseable {
         server = HttpApi.start(
                         system,
                         new HttpSettings("127.0.0.1", 0, token),
+                        out -> journal.writeTo(out),
                         new HttpPorts(
                                 clusters,
                                 clusters,

@@ -57,7 +57,7 @@ public record JournalConfig(String url, String user, Secret password) {
     }
 
     /** The file of an H2 journal, without the {@code .mv.db} that H2 appends. */
-    Optional<Path> file() {
+    public Optional<Path> file() {
         return switch (kind()) {
             case H2 ->
                 Optional.of(Path.of(home(url.substring(H2_FILE.length())))

@@ -1,0 +1,49 @@
+package io.matriarch.cli;
+
+import io.matriarch.persistence.backup.BackupFile;
+import io.matriarch.persistence.backup.JournalCopy;
+import io.matriarch.persistence.backup.Progress;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = "Load a journal backup into an empty H2 or PostgreSQL journal. Stop all orchestrators first.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch journal restore journal.bak --config /etc/matriarch/matriarch.conf",
+            "",
+            "A damaged file or a journal that has data is refused, and nothing is changed.",
+            "JSON output is {journal, rows, clusters}; clusters is the number of events by cluster."
+        })
+final class JournalRestoreCommand extends JournalSubcommand {
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "File written by matriarch journal backup.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private Path file;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            required = true,
+            description = "Server configuration whose matriarch.journal is the target.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private Path config;
+
+    JournalRestoreCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    Result run(Progress progress) {
+        var target = journalOf(config);
+        return copied(
+                "restored " + file,
+                target,
+                JournalCopy.restore(new BackupFile(file), target, progress),
+                "next: start the orchestrator, then apply the current inventory");
+    }
+}
