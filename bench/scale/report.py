@@ -47,7 +47,7 @@ def is_healthy(cluster: Mapping[str, Any], lost: Collection[str] = ()) -> bool:
 
 
 def leaders(clusters: Iterable[Mapping[str, Any]]) -> dict[str, tuple[str, int]]:
-    return {cluster["name"]: (cluster["leader"], cluster["epoch"]) for cluster in clusters}
+    return {cluster["name"]: (cluster.get("leader", ""), cluster["epoch"]) for cluster in clusters}
 
 
 def changed(expected: Mapping[str, tuple[str, int]], clusters: Iterable[Mapping[str, Any]]) -> list[str]:

@@ -28,6 +28,9 @@ class VerdictTest(unittest.TestCase):
         found = [cluster("a", 1, 1), cluster("b", 2, 2), cluster("c", 1, 2)]
         self.assertEqual(report.changed(expected, found), ["b", "c", "d"])
 
+    def test_a_cluster_that_has_lost_its_leader_has_changed(self) -> None:
+        self.assertEqual(report.changed({"a": ("a-1", 1)}, [{"name": "a", "epoch": 1}]), ["a"])
+
     def test_only_a_lost_instance_may_be_unreachable(self) -> None:
         failed_over = cluster("a", 2, 2, "unreachable", "running", "streaming")
         self.assertTrue(report.is_healthy(failed_over, {"a-1"}))
