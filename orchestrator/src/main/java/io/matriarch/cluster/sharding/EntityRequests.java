@@ -31,6 +31,9 @@ final class EntityRequests {
     /** Longer than it takes to remove a lost orchestrator and start its clusters elsewhere. */
     private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(20);
 
+    /** One late cluster fails the apply of a whole inventory. Only for a single orchestrator, whose actors cannot be lost meanwhile. */
+    private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(60);
+
     private static final Duration AFTER_UNDELIVERED = Duration.ofMillis(100);
     /** Twice, because the shard region may learn of the removal later than we do. */
     private static final List<Duration> AFTER_REMOVAL = List.of(Duration.ofMillis(250), Duration.ofSeconds(2));
@@ -82,8 +85,9 @@ final class EntityRequests {
     }
 
     private CompletionStage<CommandAnswer> send(EntityRef<ClusterActor.Message> entity, ClusterCommand command) {
+        var timeout = command instanceof ClusterCommand.Apply && !hasOtherMembers() ? APPLY_TIMEOUT : TIMEOUT;
         var request = new Request<>(
-                entity, CommandAnswer.class, replyTo -> new ClusterActor.Execute(command, replyTo), TIMEOUT);
+                entity, CommandAnswer.class, replyTo -> new ClusterActor.Execute(command, replyTo), timeout);
         request.send();
         return request.reply;
     }
