@@ -102,9 +102,14 @@ public final class SignpostKeeper implements AutoCloseable {
                     silent.add(cluster);
                 }
             });
+            var unchanged = new TreeSet<>(silent);
+            answered.stream()
+                    .filter(SignpostKeeper::mayBeOutdated)
+                    .forEach(view -> unchanged.add(view.state().name()));
+            answered.removeIf(SignpostKeeper::mayBeOutdated);
             var kept = Stream.<Kept>concat(
-                    signposts.stream().map(files -> () -> files.keep(answered, silent)),
-                    Stream.of(orchestrators::keep, () -> keepOtherNames(answered, silent)));
+                    signposts.stream().map(files -> () -> files.keep(answered, unchanged)),
+                    Stream.of(orchestrators::keep, () -> keepOtherNames(answered, unchanged)));
             note(kept.flatMap(files -> trouble(files).stream())
                     .findFirst()
                     .or(() ->
@@ -112,6 +117,14 @@ public final class SignpostKeeper implements AutoCloseable {
         } catch (ExecutionException unread) {
             note(Optional.of("cannot read the list of clusters from the journal"));
         }
+    }
+
+    /** An old journal names a former primary. Whether it is old shows only once an agent has reported. */
+    static boolean mayBeOutdated(ClusterView view) {
+        var states = view.rows().stream().map(ClusterView.Row::state).distinct().toList();
+        return view.state().isOutdated()
+                || states.contains("unmanaged")
+                || (view.state().leader().isPresent() && states.equals(List.of("connecting")));
     }
 
     /** An overloaded orchestrator would otherwise log another list of hundreds of names every second. */

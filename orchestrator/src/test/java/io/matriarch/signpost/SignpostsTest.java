@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -157,6 +158,16 @@ class SignpostsTest {
         Files.delete(file);
         files.keep(clusters, List.of());
         assertThat(file).hasContent(written);
+    }
+
+    @Test
+    void areNotWrittenFromAnOutdatedJournal() {
+        var current = cluster(Periphery.NONE);
+        var outdated = current.state().evolve(new JournalOutdated(List.of(), THEN));
+
+        assertThat(SignpostKeeper.mayBeOutdated(current)).isFalse();
+        assertThat(SignpostKeeper.mayBeOutdated(new ClusterView(outdated, 9, List.of())))
+                .isTrue();
     }
 
     @Test
