@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -66,7 +67,8 @@ final class AgentLoop {
             Publisher publisher,
             ControlServer control,
             Consumer<Duration> settle,
-            Consumer<AgentState> seen) {}
+            Consumer<AgentState> seen,
+            Consumer<OwnView> reported) {}
 
     private final BlockingQueue<Input> inputs;
     private final Ticker ticker;
@@ -188,7 +190,11 @@ final class AgentLoop {
                 beside(
                         "find-drift",
                         () -> outlets.control().send(channel, new FromAgent.DriftFound(question, drift())));
-            case Action.Tell(var report) -> outlets.control().tell(new FromAgent.Reported(report));
+            case Action.Tell(var report) -> {
+                outlets.control().tell(new FromAgent.Reported(report));
+                outlets.reported()
+                        .accept(new OwnView(state.config(), state.pledge().assignment(), report));
+            }
             case Action.Publish(var report, var leader) -> outlets.publisher().publish(report, leader, state.config());
             case Action.Exit() -> {
                 LOG.info("the agent exits on request; PostgreSQL is left as it is");

@@ -96,6 +96,7 @@ final class AgentProcess {
         var pledge = files.pledge();
         var socket = files.socket();
         var vigil = guardian.begin(until -> inputs.add(new Input.DeadlineAcknowledged(until)));
+        var decider = lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::add));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var control = ControlServer.start(socket, welcome(), inputs::add);
@@ -118,7 +119,8 @@ final class AgentProcess {
                         snapshot.set(seen(state, publisher));
                         admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
                         around.consider(state, ticker.nanos());
-                    });
+                    },
+                    own -> decider.ifPresent(thread -> thread.reported(own)));
             var seed = clock.instant().toEpochMilli() ^ config.instance().hashCode();
             var loop = new AgentLoop(
                     AgentState.initial(config, pledge, vigil, seed, ticker.nanos()), inputs, outlets, ticker);
@@ -129,6 +131,7 @@ final class AgentProcess {
             rehearse();
             return loop.run();
         } finally {
+            decider.ifPresent(DeciderThread::close);
             files.withdraw(socket);
         }
     }

@@ -12,6 +12,9 @@ import java.util.Optional;
 /** Everything that an agent can learn, one at a time. An {@code id} is that of the {@link Action} it answers. */
 public sealed interface Input {
 
+    /** The channel through etcd, open while agents can decide. An answer on it is dropped. */
+    long DECIDER_CHANNEL = -1;
+
     /** An orchestrator has connected and has said a proper hello. */
     record ChannelOpened(long channel) implements Input {}
 

@@ -76,7 +76,8 @@ final class Orders {
      * which the network has kept for long. Whoever is still there says it anew when it attaches again.
      */
     private static boolean isSucceeded(Turn turn, long channel) {
-        return turn.channels.contains(channel) && turn.channels.getLast() != channel;
+        var later = turn.channels.stream().dropWhile(open -> open != channel).skip(1);
+        return later.anyMatch(open -> open != Input.DECIDER_CHANNEL);
     }
 
     private static Assignment underItsName(Turn turn, Assignment assignment) {

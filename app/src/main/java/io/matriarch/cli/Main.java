@@ -36,7 +36,7 @@ import picocli.CommandLine.TypeConversionException;
             "  matriarch switchover pg-test",
             "",
             "Environment:",
-            "  MATRIARCH_URL    server URL (default: http://127.0.0.1:7400)",
+            "  MATRIARCH_URL    server URLs, comma-separated (default: http://127.0.0.1:7400)",
             "  MATRIARCH_TOKEN  API bearer token, if the server requires one",
             "",
             "Exit codes: 0 success, 1 refused or failed (reason on stderr), 2 usage error, 3 server unreachable.",

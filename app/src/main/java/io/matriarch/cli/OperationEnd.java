@@ -1,5 +1,6 @@
 package io.matriarch.cli;
 
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -82,6 +83,7 @@ sealed interface OperationEnd {
             case ClusterReconfigured e -> Optional.empty();
             case ClusterPaused e -> Optional.empty();
             case ClusterResumed e -> Optional.empty();
+            case AgentDecisionsImported e -> Optional.empty();
             case CommandRefused e -> Optional.empty();
             case FailoverDeferred e -> Optional.empty();
             case FailoverRefused e -> Optional.empty();

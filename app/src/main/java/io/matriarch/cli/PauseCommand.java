@@ -42,6 +42,7 @@ final class PauseCommand extends ClientCommand {
                 new PauseRequest(Optional.of(handsOff).filter(on -> on)),
                 AnswerBody.class);
         var exitCode = new OperationStory(server, shell()).begin(answer);
+        answer.warning().ifPresent(warning -> shell().warn("matriarch: " + warning));
         return handsOff ? awaitAgents(server) : exitCode;
     }
 

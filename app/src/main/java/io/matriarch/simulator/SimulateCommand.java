@@ -109,7 +109,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                     "Fault profile: single-fault (default), pair, cascade, moments, swarm, gray, calm or bootstrap;"
                             + " quorum, quorum-cascade, quorum-moments or quorum-swarm (single-fault, cascade, moments and swarm"
                             + " with pg_rpo 0); unusual or quorum-unusual (rare faults that no other profile uses); busy or"
-                            + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen); a fault"
+                            + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen);"
+                            + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide); a fault"
                             + " area such as network; or a single fault such as host-crashed.")
     private @Nullable String profile;
 

@@ -50,8 +50,11 @@ public final class ClusterReactions {
     private final Observations seen;
     private final Instant now;
     private final IdGenerator ids;
+    /** Whether an agent decides, which leaves everything but failover and rejoin to an orchestrator. */
+    private final boolean byAgent;
 
-    private ClusterReactions(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+    private ClusterReactions(ClusterState state, Observations seen, Instant now, IdGenerator ids, boolean byAgent) {
+        this.byAgent = byAgent;
         this.state = state;
         this.seen = seen;
         this.now = now;
@@ -65,8 +68,13 @@ public final class ClusterReactions {
             case LEAVING -> RemovalProgress.react(state, seen, now);
             case MANAGED ->
                 AdoptionProgress.react(state, seen, now)
-                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids).react());
+                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).react());
         };
+    }
+
+    /** The next step of an agent that holds the decider key. */
+    static Reaction failoverAndRejoin(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        return new ClusterReactions(state, seen, now, ids, true).react();
     }
 
     /** Whether nothing is under way: it has a leader, and nothing is waited for or held against it. */
@@ -111,7 +119,11 @@ public final class ClusterReactions {
     }
 
     private Reaction withTasks(Reaction reaction) {
-        return new Reaction(TaskProgress.events(state, seen, now), reaction.needs());
+        return new Reaction(endedTasks(), reaction.needs());
+    }
+
+    private List<ClusterEvent> endedTasks() {
+        return TaskProgress.events(state, seen, now, task -> !byAgent || AgentReactions.supervises(task));
     }
 
     /** The suspicion remembers who was tried in vain, and a failover that an operator has begun has none. */
@@ -164,21 +176,21 @@ public final class ClusterReactions {
         if (events.isEmpty() && state.suspicion().isEmpty()) {
             FirstWrite.completion(leader, seen, now).ifPresent(events::add);
         }
-        if (events.isEmpty()) {
+        if (events.isEmpty() && !byAgent) {
             Promotion.event(state, seen, now, ids).ifPresent(events::add);
         }
         if (events.isEmpty()) {
-            events.addAll(TaskProgress.events(state, seen, now));
-            events.addAll(HealthProgress.events(state, seen, now));
+            events.addAll(endedTasks());
+            events.addAll(byAgent ? List.of() : HealthProgress.events(state, seen, now));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
             events.addAll(MembershipProgress.events(state, seen, timings, now));
             StandbyChoice.event(state, seen, timings, now).ifPresent(events::add);
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(RolloutProgress.events(state, leader, seen, now, ids));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(Relief.events(state, leader, seen, now, ids));
         }
         return new Reaction(FirstWrite.superseding(state, events, now), assessed.needs());

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
@@ -9,10 +10,29 @@ import java.util.Optional;
 /** What came of a command. */
 public sealed interface CommandAnswer {
 
-    /** Persisted and under way or done. */
-    record Accepted(Optional<OperationId> operation, List<Recorded> events, long sequence) implements CommandAnswer {
+    /**
+     * Persisted and under way or done.
+     *
+     * @param warning what the caller might expect and does not get
+     */
+    record Accepted(
+            Optional<OperationId> operation,
+            List<Recorded> events,
+            long sequence,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning)
+            implements CommandAnswer {
         public Accepted {
             events = List.copyOf(events);
+        }
+
+        /** Without a warning. */
+        public Accepted(Optional<OperationId> operation, List<Recorded> events, long sequence) {
+            this(operation, events, sequence, Optional.empty());
+        }
+
+        /** The same with a warning. */
+        public Accepted warning(String text) {
+            return new Accepted(operation, events, sequence, Optional.of(text));
         }
     }
 

@@ -10,7 +10,7 @@ import java.time.InstantSource;
  * tenth faster or slower until both agree again: what is waited for is waited for about as long as planned, nobody has been silent
  * for a minute because of a clock, and what was heard after something is not before it.
  */
-final class SteadyClock implements InstantSource {
+public final class SteadyClock implements InstantSource {
 
     private static final int OFF_BY_A = 10;
 
@@ -19,7 +19,8 @@ final class SteadyClock implements InstantSource {
     private Instant last;
     private long lastNanos;
 
-    SteadyClock(InstantSource below, Ticker ticker) {
+    /** For one thread. */
+    public SteadyClock(InstantSource below, Ticker ticker) {
         this.below = below;
         this.ticker = ticker;
         last = below.instant();

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.TaskKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** How far the works on single instances have come, by what their agents report. */
 final class TaskProgress {
@@ -21,9 +22,14 @@ final class TaskProgress {
     private TaskProgress() {}
 
     static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+        return events(state, seen, now, _ -> true);
+    }
+
+    static List<ClusterEvent> events(
+            ClusterState state, Observations seen, Instant now, Predicate<InstanceTask> which) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            if (instance.task().isPresent()) {
+            if (instance.task().filter(which).isPresent()) {
                 events.addAll(
                         instance.task().get().kind() == TaskKind.RESTORE
                                 ? RestoreProgress.events(state, seen, instance, now)

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * Starts a new epoch without ranking candidates: for the instance that already holds the leader key, or for the current primary after an
@@ -39,7 +40,25 @@ final class Confirmation {
     Optional<Assessment> ofKeyHolder(LeaderCondition condition) {
         return successor()
                 .filter(holder -> !seen.deniesToLead(holder, timings.silence(), now))
-                .map(holder -> confirm(holder, condition));
+                .map(holder -> confirm(holder, condition))
+                .or(() -> successor()
+                        .filter(this::mayBePromoting)
+                        .map(holder -> new Assessment.Wait(
+                                FailoverRule.ASKING,
+                                "%s has just acquired the leader key and may be promoted".formatted(holder),
+                                List.of(),
+                                new TreeSet<>(List.of(Assessment.Need.FRESH_REPORTS)))));
+    }
+
+    /** A server reports as a standby until its promotion ends. In quorum mode it could acknowledge nothing once its standbys have moved on. */
+    private boolean mayBePromoting(InstanceId holder) {
+        var node = seen.node(holder);
+        return !state.isQuorum()
+                && node.isRunningStandby()
+                && node.word()
+                        .filter(word -> word.heldEpoch().equals(Optional.of(word.accepted())))
+                        .isPresent()
+                && now.isBefore(seen.keySince().plus(timings.silence()));
     }
 
     /** A candidate that was given up, and then took the leader key after all. */

@@ -124,6 +124,11 @@ public record Observations(
                 startedAt, nodes, seen, isSameAnswer(key, seen) ? keySince : at, latest(recordedEpoch, seen), applied);
     }
 
+    /** The same for a decider that takes over at {@code at}, and has been listening before. */
+    public Observations restarted(Instant at) {
+        return new Observations(at, nodes, key, keySince, recordedEpoch, applied);
+    }
+
     public Observations applied(ClusterSpec spec, Instant at) {
         var declared = spec.instances().stream().map(InstanceSpec::id).toList();
         return new Observations(startedAt, nodes, key, keySince, recordedEpoch, Optional.of(new Applied(at, declared)));

@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -108,8 +109,11 @@ final class SynchronousStandbys {
         return seen.node(standby).probed(address()).filter(result::equals).isPresent();
     }
 
+    /** A decider that began after the network was cut has only the recorded membership to go by. */
     private boolean hasStreamed(InstanceId standby) {
-        return seen.node(standby).hasStreamedFrom(leader);
+        var hasJoined = state.instance(standby).orElseThrow().membership() == Membership.JOINED;
+        return seen.node(standby).hasStreamedFrom(leader)
+                || (hasJoined && leader.since().plus(timings.lease().ttl()).isBefore(seen.startedAt()));
     }
 
     private boolean hasHeir(SortedSet<InstanceId> standbys) {

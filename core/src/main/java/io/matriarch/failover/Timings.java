@@ -80,6 +80,11 @@ public record Timings(
         return Duration.ofMillis(lease.ttl().toMillis() * 7 / 10);
     }
 
+    /** The time to live of the decider key, in whole seconds: 3 s at the default {@code pg_rto}. etcd grants no less than 2 s. */
+    public Duration deciderTtl() {
+        return Duration.ofSeconds(Math.clamp(lease.ttl().toSeconds() / 3, 2, 10));
+    }
+
     /** How long a TCP handshake may take before it counts as unanswered. */
     public Duration probe() {
         return Duration.ofMillis(silence.toMillis() / 2);

@@ -372,6 +372,20 @@ class ClusterReactionsTest {
     }
 
     @Test
+    void choosesNobodyElseWhileOneThatWasGivenUpMayBePromoting() {
+        var scene = crashedWithACompleteStandby().react();
+        var change = scene.state().change().orElseThrow();
+        var standby = scene.seen().node(instance(2)).postgres().orElseThrow();
+        scene.happened(new FailoverAbandoned(change.operation(), change.epoch(), instance(2), "late", scene.now()));
+        scene.stopped(1, "0/3000600").leaderKeyHeldBy(2, change.epoch()).after(Duration.ofMillis(1_600));
+
+        scene.report(2, standby, Optional.of(change.epoch())).react();
+        assertThat(scene.state().change()).isEmpty();
+
+        assertThat(candidate(scene.primaryAt(2, "0/3000700").react())).isEqualTo(instance(2));
+    }
+
+    @Test
     void confirmsWhoTookTheKeyAlthoughTheOldLeaderSaidThatItWasWell() {
         var scene = theSecondCandidateOfTwo();
         scene.hostVanishes(3).leaseRunsOut().after(Duration.ofSeconds(11)).primaryAt(1, "0/3000600");

@@ -74,6 +74,31 @@ final class EtcdChannels implements AutoCloseable {
                 failures.isEmpty() ? "timed out before any endpoint was tried" : String.join("; ", failures));
     }
 
+    /** Carries out the steps of a protocol, each within what is left of the budget. */
+    <R> R result(LeaseStep<R> first, Budget budget) {
+        var step = first;
+        while (true) {
+            switch (step) {
+                case LeaseStep.Done<R>(var result) -> {
+                    return result;
+                }
+                case LeaseStep.Transact<R>(var transaction, var then) -> {
+                    var request = EtcdWire.request(transaction);
+                    step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.txn(channel, request, limit)));
+                }
+                case LeaseStep.Grant<R>(var ttl, var then) ->
+                    step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit)));
+                case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) -> {
+                    var request = EtcdWire.request(read);
+                    step = then.apply(
+                            ask(budget, (channel, limit) -> EtcdCalls.beat(channel, leaseId, request, limit)));
+                }
+                case LeaseStep.Revoke<R>(var leaseId, var then) ->
+                    step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.revoke(channel, leaseId, limit)));
+            }
+        }
+    }
+
     /** A channel to the member that answered last, for a stream, which its owner must cancel. */
     Channel preferred() {
         return members.get(preferred.get()).channel();

@@ -51,17 +51,17 @@ public final class EtcdLeaderLease implements LeaderLease {
 
     @Override
     public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
-        return result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, patience));
+        return channels.result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, patience));
     }
 
     @Override
     public Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience) {
-        return result(protocol.recordStandbys(lease, next, seenRevision), Budget.of(ticker, patience));
+        return channels.result(protocol.recordStandbys(lease, next, seenRevision), Budget.of(ticker, patience));
     }
 
     @Override
     public boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
-        return result(protocol.recordLag(lease, ahead), Budget.of(ticker, patience));
+        return channels.result(protocol.recordLag(lease, ahead), Budget.of(ticker, patience));
     }
 
     @Override
@@ -71,17 +71,17 @@ public final class EtcdLeaderLease implements LeaderLease {
 
     @Override
     public Renewal renew(LeaseHandle lease, Duration patience) {
-        return result(protocol.renew(lease), Budget.of(ticker, patience));
+        return channels.result(protocol.renew(lease), Budget.of(ticker, patience));
     }
 
     @Override
     public Renewal affirm(LeaseHandle lease, Duration patience) {
-        return result(protocol.affirm(lease), Budget.of(ticker, patience));
+        return channels.result(protocol.affirm(lease), Budget.of(ticker, patience));
     }
 
     @Override
     public Release release(LeaseHandle lease, Duration patience) {
-        return result(protocol.release(lease), Budget.of(ticker, patience));
+        return channels.result(protocol.release(lease), Budget.of(ticker, patience));
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class EtcdLeaderLease implements LeaderLease {
             return false;
         }
         try {
-            return result(protocol.publish(publication), budget);
+            return channels.result(protocol.publish(publication), budget);
         } finally {
             publishing.unlock();
         }
@@ -104,7 +104,7 @@ public final class EtcdLeaderLease implements LeaderLease {
 
     @Override
     public Optional<SortedMap<String, String>> shown(List<String> names, Duration patience) {
-        return result(protocol.shown(names), Budget.of(ticker, patience));
+        return channels.result(protocol.shown(names), Budget.of(ticker, patience));
     }
 
     @Override
@@ -121,32 +121,12 @@ public final class EtcdLeaderLease implements LeaderLease {
     }
 
     @Override
-    public void close() {
-        channels.close();
+    public Optional<EtcdCaller> caller() {
+        return Optional.of(new GrpcEtcdCaller(channels, ticker));
     }
 
-    private <R> R result(LeaseStep<R> first, Budget budget) {
-        var step = first;
-        while (true) {
-            switch (step) {
-                case LeaseStep.Done<R>(var result) -> {
-                    return result;
-                }
-                case LeaseStep.Transact<R>(var transaction, var then) -> {
-                    var request = EtcdWire.request(transaction);
-                    step = then.apply(channels.ask(budget, (channel, limit) -> EtcdCalls.txn(channel, request, limit)));
-                }
-                case LeaseStep.Grant<R>(var ttl, var then) ->
-                    step = then.apply(channels.ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit)));
-                case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) -> {
-                    var request = EtcdWire.request(read);
-                    step = then.apply(
-                            channels.ask(budget, (channel, limit) -> EtcdCalls.beat(channel, leaseId, request, limit)));
-                }
-                case LeaseStep.Revoke<R>(var leaseId, var then) ->
-                    step = then.apply(
-                            channels.ask(budget, (channel, limit) -> EtcdCalls.revoke(channel, leaseId, limit)));
-            }
-        }
+    @Override
+    public void close() {
+        channels.close();
     }
 }

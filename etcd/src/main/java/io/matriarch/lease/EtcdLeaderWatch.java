@@ -15,6 +15,7 @@ public final class EtcdLeaderWatch implements LeaderWatch {
     private final EtcdChoice choice;
     private final Ticker ticker;
     private final Map<List<String>, EtcdChannels> channels = new ConcurrentHashMap<>();
+    private final Map<EtcdChannels, EtcdCaller> callers = new ConcurrentHashMap<>();
     private final Set<ClusterWatch> running = ConcurrentHashMap.newKeySet();
 
     /** The watch that was started last. Namespaces are kept apart, because etcd refuses a whole transaction for one forbidden key. */
@@ -31,9 +32,7 @@ public final class EtcdLeaderWatch implements LeaderWatch {
     @Override
     public Subscription watch(
             ClusterName cluster, String namespace, List<String> declaredEndpoints, Consumer<LeaderKey> listener) {
-        var way = channels.computeIfAbsent(
-                choice.endpoints(declaredEndpoints),
-                endpoints -> new EtcdChannels(endpoints, new EtcdAdmission(choice.access())));
+        var way = channelsOf(declaredEndpoints);
         var watch = new ClusterWatch(way, LeaderKeys.of(namespace, cluster), ticker, listener, running::remove);
         running.add(watch);
         synchronized (newest) {
@@ -43,6 +42,17 @@ public final class EtcdLeaderWatch implements LeaderWatch {
             }
         }
         return watch;
+    }
+
+    /** Calls over the connections of the watches: an {@link EtcdCaller.Source}. */
+    public EtcdCaller caller(List<String> declaredEndpoints) {
+        return callers.computeIfAbsent(channelsOf(declaredEndpoints), way -> new GrpcEtcdCaller(way, ticker));
+    }
+
+    private EtcdChannels channelsOf(List<String> declaredEndpoints) {
+        return channels.computeIfAbsent(
+                choice.endpoints(declaredEndpoints),
+                endpoints -> new EtcdChannels(endpoints, new EtcdAdmission(choice.access())));
     }
 
     @Override

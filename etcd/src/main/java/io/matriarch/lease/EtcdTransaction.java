@@ -43,6 +43,9 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
          * @param leaseId 0 when it is bound to none
          */
         record Write(String key, String value, long leaseId) implements Operation {}
+
+        /** Deletes every key that begins with {@code prefix}, which is not empty. */
+        record DeletePrefix(String prefix) implements Operation {}
     }
 
     /**

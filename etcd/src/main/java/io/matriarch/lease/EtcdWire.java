@@ -2,6 +2,7 @@ package io.matriarch.lease;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -71,7 +72,20 @@ final class EtcdWire {
                                 .setValue(bytes(value))
                                 .setLease(leaseId))
                         .build();
+            case Operation.DeletePrefix(var prefix) ->
+                RequestOp.newBuilder()
+                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
+                                .setKey(bytes(prefix))
+                                .setRangeEnd(after(prefix)))
+                        .build();
         };
+    }
+
+    /** The first key after all that begin with {@code prefix}. No byte of UTF-8 is 0xff, so the last one can be raised. */
+    private static ByteString after(String prefix) {
+        var end = bytes(prefix).toByteArray();
+        end[end.length - 1]++;
+        return ByteString.copyFrom(end);
     }
 
     private static Optional<Stored> stored(RangeResponse range) {

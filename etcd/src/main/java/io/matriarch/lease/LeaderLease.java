@@ -26,6 +26,11 @@ public interface LeaderLease extends AutoCloseable {
     /** The same in quorum mode: also records the standbys, and may take the key from an old leader whose standbys have pledged. */
     Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience);
 
+    /** Calls of other protocols over the same connections; empty where there is no real etcd. */
+    default Optional<EtcdCaller> caller() {
+        return Optional.empty();
+    }
+
     /** Records other standbys for the epoch that is held by {@code lease}, if the record is still the one that was seen. */
     Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience);
 

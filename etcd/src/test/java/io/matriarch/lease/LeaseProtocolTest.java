@@ -276,6 +276,8 @@ class LeaseProtocolTest {
                     case EtcdTransaction.Operation.Read(var key) -> read.add(Optional.ofNullable(keys.get(key)));
                     case EtcdTransaction.Operation.Write(var key, var value, var lease) ->
                         keys.put(key, new Stored(value, revision, lease));
+                    case EtcdTransaction.Operation.DeletePrefix(var prefix) ->
+                        keys.keySet().removeIf(key -> key.startsWith(prefix));
                 }
             }
             return new EtcdTransaction.Answer(holds, read, revision);

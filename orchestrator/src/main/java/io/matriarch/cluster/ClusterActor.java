@@ -83,6 +83,9 @@ public final class ClusterActor
     /** Everything has been heard that waited while the event of that number was being written. */
     private record CaughtUp(long sequenceNumber) implements Message {}
 
+    /** etcd has answered the {@link DeciderKey}, which goes on with {@code step}. */
+    private record EtcdAnswered(Runnable step, long life) implements Message {}
+
     private enum AskJournal implements Message {
         ASK_JOURNAL
     }
@@ -113,6 +116,7 @@ public final class ClusterActor
     private Crew crew;
     private Observations seen;
     private Optional<LeaderWatch.Subscription> watch = Optional.empty();
+    private Optional<DeciderKey> deciderKey = Optional.empty();
     private java.time.Instant askedAt = java.time.Instant.MIN;
     private long caughtUpTo;
     private Duration tickEvery = TICK_EVERY;
@@ -163,8 +167,8 @@ public final class ClusterActor
     public SignalHandler<ClusterState> signalHandler() {
         return newSignalHandlerBuilder()
                 .onSignal(RecoveryCompleted.instance(), this::onRecovered)
-                .onSignal(PreRestart.instance(), state -> closeWatch())
-                .onSignal(PostStop.instance(), state -> closeWatch())
+                .onSignal(PreRestart.instance(), state -> leaveEtcd())
+                .onSignal(PostStop.instance(), state -> leaveEtcd())
                 .build();
     }
 
@@ -186,6 +190,12 @@ public final class ClusterActor
             case Heard heard when heard.life() == lives -> onNews(state, heard.news());
             case KeySeen sighting when sighting.life() == lives -> onKey(state, sighting.key());
             case JournalAnswered answered when answered.life() == lives -> onJournalAnswered(answered.last());
+            case EtcdAnswered answered
+            when answered.life() == lives -> {
+                answered.step().run();
+                yield react(state);
+            }
+            case EtcdAnswered stale -> Effect().noReply();
             case Heard stale -> Effect().noReply();
             case KeySeen stale -> Effect().noReply();
             case JournalAnswered stale -> Effect().noReply();
@@ -266,6 +276,7 @@ public final class ClusterActor
         if (last.isPresent() && last.getAsLong() > ours) {
             throw new BehindTheJournalException(name, ours, last.getAsLong());
         }
+        last.ifPresent(_ -> deciderKey.ifPresent(DeciderKey::journalChecked));
         askJournalAfter(ASK_JOURNAL_EVERY);
         return Effect().noReply();
     }
@@ -273,7 +284,7 @@ public final class ClusterActor
     /** What the calendar orders is decided on as if an operator had, once nothing else is under way. */
     private ReplyEffect<ClusterEvent, ClusterState> onTick(ClusterState state) {
         var now = clock.instant();
-        if (!isBehindItsNews() && ClusterReactions.isCalm(state)) {
+        if (!isBehindItsNews() && ClusterReactions.isCalm(state) && mayReact(state)) {
             var decision = BackupTimes.due(state, seen, calendarAt, backupAt, now)
                     .map(type -> ClusterDecider.decide(
                             state, new ClusterCommand.Backup(type), seen, now, surroundings.ids()));
@@ -292,6 +303,11 @@ public final class ClusterActor
 
     private ReplyEffect<ClusterEvent, ClusterState> onExecute(ClusterState state, Execute execute) {
         var now = clock.instant();
+        var refusal =
+                deciderKey.flatMap(key -> key.refusal(state, lastSequenceNumber(context), seen, execute.command()));
+        if (refusal.isPresent()) {
+            return Effect().reply(execute.replyTo(), new CommandAnswer.Refused(refusal.get()));
+        }
         var decision = ClusterDecider.decide(state, execute.command(), seen, now, surroundings.ids());
         return switch (decision) {
             case Decision.Accepted accepted -> onAccepted(state, execute, accepted);
@@ -325,8 +341,17 @@ public final class ClusterActor
         }
         return Effect()
                 .persist(accepted.events())
-                .thenRun((ClusterState next) -> onPersisted(accepted.events()))
-                .thenReply(execute.replyTo(), next -> answer(accepted.operation(), accepted.events()));
+                .thenRun((ClusterState next) -> {
+                    onPersisted(accepted.events());
+                    acknowledge(execute, answer(accepted.operation(), accepted.events()));
+                })
+                .thenNoReply();
+    }
+
+    private void acknowledge(Execute execute, CommandAnswer.Accepted answer) {
+        deciderKey.ifPresentOrElse(
+                key -> key.acknowledge(execute.command(), answer, execute.replyTo()::tell),
+                () -> execute.replyTo().tell(answer));
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onRefused(ClusterState state, Execute execute, Refusal refusal) {
@@ -343,7 +368,7 @@ public final class ClusterActor
                 .thenReply(execute.replyTo(), next -> answer);
     }
 
-    private CommandAnswer answer(Optional<OperationId> operation, List<ClusterEvent> events) {
+    private CommandAnswer.Accepted answer(Optional<OperationId> operation, List<ClusterEvent> events) {
         var last = lastSequenceNumber(context);
         var recorded = new ArrayList<CommandAnswer.Recorded>();
         for (var i = 0; i < events.size(); i++) {
@@ -393,6 +418,19 @@ public final class ClusterActor
         if (isBehindItsNews()) {
             return Effect().noReply();
         }
+        var imported = deciderKey(state)
+                .map(key -> key.advance(state, lastSequenceNumber(context), seen, clock.instant()))
+                .orElse(List.of());
+        if (!imported.isEmpty()) {
+            return Effect()
+                    .persist(imported)
+                    .thenRun((ClusterState next) -> onImported(next, imported))
+                    .thenNoReply();
+        }
+        if (!mayReact(state)) {
+            direct(state);
+            return Effect().noReply();
+        }
         var reaction = ClusterReactions.react(state, seen, clock.instant(), surroundings.ids());
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));
@@ -413,6 +451,35 @@ public final class ClusterActor
                 .persist(reaction.events())
                 .thenRun((ClusterState next) -> onPersisted(reaction.events()))
                 .thenNoReply();
+    }
+
+    /** A leader change that agents began is taken up like one found in the journal after a restart. */
+    private void onImported(ClusterState state, List<ClusterEvent> events) {
+        clock.isAfter(state.lastStepAt());
+        seen = seen.restarted(clock.instant());
+        onPersisted(events);
+    }
+
+    /** There is one from the first leader until the cluster is removed. */
+    private Optional<DeciderKey> deciderKey(ClusterState state) {
+        if (state.lifecycle() == Lifecycle.REMOVED || state.leader().isEmpty()) {
+            deciderKey.ifPresent(DeciderKey::forget);
+            deciderKey = Optional.empty();
+        } else if (deciderKey.isEmpty()) {
+            var self = context.getSelf();
+            var life = lives;
+            deciderKey = surroundings
+                    .deciderKeys()
+                    .map(etcd -> new DeciderKey(
+                            etcd, state, surroundings.ticker(), step -> self.tell(new EtcdAnswered(step, life))));
+        }
+        return deciderKey;
+    }
+
+    private boolean mayReact(ClusterState state) {
+        return deciderKey(state)
+                .map(key -> key.mayReact(state, lastSequenceNumber(context), seen))
+                .orElse(true);
     }
 
     private void fulfil(ClusterState state, Need need) {
@@ -468,7 +535,11 @@ public final class ClusterActor
     }
 
     private void direct(ClusterState state) {
-        crew.direct(state, seen, clock.instant());
+        if (mayReact(state) && deciderKey.map(key -> key.isReserved(state)).orElse(true)) {
+            crew.direct(state, seen, clock.instant());
+        } else {
+            crew.connect(state);
+        }
         switch (state.lifecycle()) {
             case MANAGED, LEAVING -> openWatch(state);
             case UNKNOWN, REMOVED -> closeWatch();
@@ -489,6 +560,13 @@ public final class ClusterActor
                         }
                     }));
         }
+    }
+
+    /** Releasing the decider key lets the agents take over at once, also when the journal has failed. */
+    private void leaveEtcd() {
+        deciderKey.ifPresent(DeciderKey::release);
+        deciderKey = Optional.empty();
+        closeWatch();
     }
 
     private void closeWatch() {

@@ -69,13 +69,21 @@ final class Crew {
         this.ear = ear;
     }
 
+    /** Keeps a supervisor for each instance, and tells them no assignment or task yet. */
+    @SuppressWarnings("ReferenceEquality") // as in direct
+    void connect(ClusterState state) {
+        if (state != directed) {
+            dismissWhoIsNotIn(state);
+            deploy(state);
+        }
+    }
+
     /** Brings all supervisors in line with the state. Called with every tick and every report, mostly with the state of before. */
     @SuppressWarnings(
             "ReferenceEquality") // an equal state that is another object is looked at again, which does no harm
     void direct(ClusterState state, Observations seen, Instant now) {
         if (state != directed) {
-            dismissWhoIsNotIn(state);
-            deploy(state);
+            connect(state);
             if (!ChangeProgress.mayBeTold(state, seen, now)) {
                 return;
             }

@@ -1,7 +1,6 @@
 package io.matriarch.cluster;
 
 import io.matriarch.failover.Contact;
-import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.node.NodeConnector.Reach;
@@ -9,7 +8,6 @@ import io.matriarch.node.NodeNews;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
-import java.util.ArrayList;
 
 /** How news of the nodes change what is known. */
 final class Sightings {
@@ -23,10 +21,7 @@ final class Sightings {
         }
         return switch (news) {
             case NodeNews.Attached n -> seen.with(id, node -> node.attached(now));
-            case NodeNews.Reported n ->
-                state.isLedBy(id)
-                        ? withStreaming(state, seen.with(id, node -> node.reported(n.report(), now)), now)
-                        : seen.with(id, node -> standby(state, seen, id, node.reported(n.report(), now), now));
+            case NodeNews.Reported n -> Reports.add(state, seen, id, n.report(), now);
             case NodeNews.Detached n -> seen.with(id, node -> node.detached(now, hostAnswers(n.reach()), n.why()));
             case NodeNews.Progress n -> seen.with(id, node -> node.doing(n.step()));
             case NodeNews.StaleEpoch n -> seen;
@@ -62,25 +57,5 @@ final class Sightings {
         return node.contact() instanceof Contact.Attached(var since)
                 && node.reportedAfter(since)
                 && node.report().filter(report::saysTheSameAs).isPresent();
-    }
-
-    private static NodeView standby(
-            ClusterState state, Observations seen, InstanceId id, NodeView standby, Instant now) {
-        return state.leader()
-                        .filter(leader -> Streaming.isConfirmed(state, seen.node(leader.instance()), id, standby))
-                        .isPresent()
-                ? standby.streaming(now)
-                : standby;
-    }
-
-    /** A report of the leader can confirm any standby, so all are looked at. */
-    private static Observations withStreaming(ClusterState state, Observations seen, Instant now) {
-        var streaming = new ArrayList<InstanceId>();
-        for (var id : state.instances().keySet()) {
-            if (Streaming.isConfirmed(state, seen, id)) {
-                streaming.add(id);
-            }
-        }
-        return seen.with(streaming, node -> node.streaming(now));
     }
 }

@@ -37,6 +37,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -104,7 +105,8 @@ public final class Orchestrator implements AutoCloseable {
                 InstantSource.system(),
                 Ticker.system(),
                 new RandomIds(),
-                instance -> chance);
+                instance -> chance,
+                Optional.of(leaders::caller));
         var clusters = ShardedClusters.start(system, surroundings, eventLog::clusters, blocking);
         var http = await(
                 HttpApi.start(

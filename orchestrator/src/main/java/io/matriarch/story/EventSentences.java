@@ -2,6 +2,7 @@ package io.matriarch.story;
 
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -161,6 +162,11 @@ public final class EventSentences {
                         ? "automatic failover paused; agents will not start or reconfigure anything"
                         : "automatic failover paused";
             case ClusterResumed e -> "automatic failover resumed";
+            case AgentDecisionsImported e ->
+                e.events() == 0
+                        ? "with no orchestrator, the agent of %s held the decider key".formatted(e.decider())
+                        : "with no orchestrator, the agent of %s decided the next %s"
+                                .formatted(e.decider(), e.events() == 1 ? "event" : e.events() + " events");
             case CommandRefused e -> "%s refused (%s): %s".formatted(e.command(), e.code(), e.reason());
             case ClusterRemovalStarted e -> "removing the cluster; its data %s".formatted(fate(e.deleteData()));
             case ClusterRemoved e -> "cluster removed; its data %s".formatted(fate(e.dataDeleted()));
@@ -220,6 +226,7 @@ public final class EventSentences {
             case PromotionStarted e -> List.of();
             case ClusterPaused e -> List.of();
             case ClusterResumed e -> List.of();
+            case AgentDecisionsImported e -> List.of();
             case CommandRefused e -> List.of();
             case ClusterRemovalStarted e -> List.of();
             case ClusterRemoved e -> List.of();

@@ -1,9 +1,11 @@
 package io.matriarch.persistence;
 
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.LogPosition;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -192,6 +194,7 @@ public final class SampleEvents {
                 new JournalOutdated(
                         List.of(new Evidence.ConfigurationFound(ONE, at(30), List.of("paused"), at(31))), at(31)),
                 adoption(),
+                new AgentDecisionsImported(ONE, new LogPosition(17, 3), 4, at(32), at(31)),
                 new ClusterRemovalStarted(operation(7), false, at(31)),
                 new ClusterRemoved(operation(7), false, at(32)));
     }

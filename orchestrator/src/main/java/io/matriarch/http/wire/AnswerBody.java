@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.protocol.id.OperationId;
@@ -12,11 +13,21 @@ import java.util.Optional;
  * @param operation what was begun and will end by an event with this id; absent when the command is done already
  * @param sequence the number of the cluster's last event after the command
  * @param events what the command has put into the journal
+ * @param warning what the caller might expect and does not get
  */
-public record AnswerBody(Optional<String> operation, long sequence, List<JsonNode> events) {
+public record AnswerBody(
+        Optional<String> operation,
+        long sequence,
+        List<JsonNode> events,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning) {
 
     public AnswerBody {
         events = List.copyOf(events);
+    }
+
+    /** Without a warning. */
+    public AnswerBody(Optional<String> operation, long sequence, List<JsonNode> events) {
+        this(operation, sequence, events, Optional.empty());
     }
 
     public static AnswerBody of(CommandAnswer.Accepted accepted) {
@@ -25,6 +36,7 @@ public record AnswerBody(Optional<String> operation, long sequence, List<JsonNod
                 accepted.sequence(),
                 accepted.events().stream()
                         .<JsonNode>map(recorded -> EventBody.of(recorded.sequence(), recorded.event()))
-                        .toList());
+                        .toList(),
+                accepted.warning());
     }
 }

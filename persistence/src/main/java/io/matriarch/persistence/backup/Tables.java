@@ -48,6 +48,12 @@ final class Tables implements Rows {
         connection.setTransactionIsolation(
                 tables.isH2 ? Connection.TRANSACTION_SERIALIZABLE : Connection.TRANSACTION_REPEATABLE_READ);
         connection.setAutoCommit(false);
+        if (!tables.isH2) {
+            // The transaction is idle while a slow client reads the backup.
+            try (var statement = connection.createStatement()) {
+                statement.execute("SET LOCAL idle_in_transaction_session_timeout = 0");
+            }
+        }
         return tables;
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.projection;
 
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -116,6 +117,7 @@ public final class EventTags {
             case ClusterReconfigured e -> ADMINISTRATION;
             case ClusterPaused e -> ADMINISTRATION;
             case ClusterResumed e -> ADMINISTRATION;
+            case AgentDecisionsImported e -> ADMINISTRATION;
             case CommandRefused e -> ADMINISTRATION;
             case ClusterRemovalStarted e -> ADMINISTRATION;
             case ClusterRemoved e -> ADMINISTRATION;

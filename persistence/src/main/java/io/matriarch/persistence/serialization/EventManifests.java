@@ -2,6 +2,7 @@ package io.matriarch.persistence.serialization;
 
 import io.matriarch.persistence.evolution.Manifest;
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -98,6 +99,7 @@ public final class EventManifests {
         name(ClusterPaused.class, "cluster-paused", 1);
         name(ClusterResumed.class, "cluster-resumed", 1);
         name(CommandRefused.class, "command-refused", 1);
+        name(AgentDecisionsImported.class, "agent-decisions-imported", 1);
         name(ClusterRemovalStarted.class, "cluster-removal-started", 1);
         name(ClusterRemoved.class, "cluster-removed", 1);
         name(JournalOutdated.class, "journal-outdated", 1);

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param spentTimeline the highest timeline number that a server may have taken, while that is above the leader's ({@link TimelineNumbers})
  * @param handsOff true during a pause in which agents start and reconfigure nothing; absent otherwise
  * @param adoption set where the journal was found to be older than the cluster
+ * @param imported the last entry of the agents' decision log that is in the journal
  */
 public record ClusterState(
         ClusterName name,
@@ -55,9 +56,10 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported) {
 
-    /** One whose journal was never outdated. */
+    /** One whose journal was never outdated, and has no decision of an agent. */
     public ClusterState(
             ClusterName name,
             Lifecycle lifecycle,
@@ -96,6 +98,7 @@ public record ClusterState(
                 upstream,
                 spentTimeline,
                 handsOff,
+                Optional.empty(),
                 Optional.empty());
     }
 

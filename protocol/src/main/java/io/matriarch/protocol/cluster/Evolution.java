@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -148,6 +149,7 @@ final class Evolution {
             case ClusterResumed e ->
                 state.but().paused(false).handsOff(false).moveOn().build();
             case CommandRefused e -> state;
+            case AgentDecisionsImported e -> state.but().imported(e.through()).build();
             case ClusterRemovalStarted e -> onRemovalStarted(state, e);
             case ClusterRemoved e -> state.but().lifecycle(Lifecycle.REMOVED).build();
             case JournalOutdated e -> Adoption.onOutdated(state);

@@ -33,6 +33,7 @@ final class StateBuilder {
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
+    private Optional<LogPosition> imported;
 
     StateBuilder(ClusterState from) {
         name = from.name();
@@ -54,6 +55,7 @@ final class StateBuilder {
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
+        imported = from.imported();
     }
 
     StateBuilder lifecycle(Lifecycle next) {
@@ -211,6 +213,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder imported(LogPosition next) {
+        imported = Optional.of(next);
+        return this;
+    }
+
     ClusterState build() {
         return new ClusterState(
                 name,
@@ -231,6 +238,7 @@ final class StateBuilder {
                 upstream,
                 spentTimeline,
                 handsOff,
-                adoption);
+                adoption,
+                imported);
     }
 }

@@ -43,6 +43,7 @@ public sealed interface ClusterEvent
                 ClusterPaused,
                 ClusterResumed,
                 CommandRefused,
+                AgentDecisionsImported,
                 ClusterRemovalStarted,
                 ClusterRemoved,
                 JournalOutdated,

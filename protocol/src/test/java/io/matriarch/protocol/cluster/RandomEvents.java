@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -235,6 +236,7 @@ final class RandomEvents {
                         Optional.of(d.at()),
                         List.of(),
                         d.at());
+            case 41 -> new AgentDecisionsImported(d.id(), new LogPosition(d.second(), 1), 2, d.at(), d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

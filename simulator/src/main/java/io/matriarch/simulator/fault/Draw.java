@@ -2,6 +2,7 @@ package io.matriarch.simulator.fault;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Draws the parts of one fault, from a stream of its own. */
 final class Draw {
@@ -91,11 +92,13 @@ final class Draw {
         return Duration.ofMillis(random.nextLong(2L << random.nextInt(ORDERS_OF_TWO)));
     }
 
-    /** A moment of a change of leaders, mostly with nothing else in between. */
+    /** A moment of a change of leaders that an orchestrator decides, mostly with nothing else in between. */
     Cue cue() {
-        var moments = Moment.values();
+        var moments = Stream.of(Moment.values())
+                .filter(moment -> moment != Moment.DECIDER_ACQUIRED)
+                .toList();
         return new Cue(
-                moments[random.nextInt(moments.length)],
+                moments.get(random.nextInt(moments.size())),
                 Duration.ofMillis(random.nextLong(1L << random.nextInt(SHORT_ORDERS_OF_TWO))));
     }
 

@@ -196,6 +196,30 @@ public sealed interface Fault {
     /** Its process gets no CPU, as in a long garbage collection: messages and timers wait, connections stay open. Lasts. */
     record OrchestratorPaused() implements Fault {}
 
+    /** A circumstance in which agents have to decide. Only in a plan with one of these do they start by themselves and take the decider key. */
+    sealed interface Unattended extends Fault {}
+
+    /** Every orchestrator is killed. Lasts. */
+    record OrchestratorsDown() implements Unattended {}
+
+    /** Every orchestrator is stopped by a signal: connections stay open. Lasts. */
+    record OrchestratorsFrozen() implements Unattended {}
+
+    /** The orchestrators reach etcd and no database host. Lasts. */
+    record OrchestratorsCutFromHosts() implements Unattended {}
+
+    /** The orchestrators reach the database hosts and not etcd. Lasts. */
+    record OrchestratorsCutFromEtcd() implements Unattended {}
+
+    /** No call to the journal succeeds. Lasts. */
+    record OrchestratorsWithoutJournal() implements Unattended {}
+
+    /** Each of the above ends now, and an orchestrator runs at once. */
+    record OrchestratorsBack() implements Unattended {}
+
+    /** The agent is of a release that cannot decide and does not report through etcd. Lasts. */
+    record OldAgent(Target target) implements Unattended {}
+
     /** The next recovery finds an old snapshot only. */
     record SnapshotStale() implements Fault {}
 

@@ -141,7 +141,32 @@ public enum FaultKind {
     UPSTREAM_CUT_OFF(FaultArea.UPSTREAM, Fault.UpstreamCutOff.class, 5, 40, _ -> new Fault.UpstreamCutOff()),
     UPSTREAM_CRASHED(FaultArea.UPSTREAM, Fault.UpstreamCrashed.class, 5, 40, _ -> new Fault.UpstreamCrashed()),
     UPSTREAM_REPLACED(
-            FaultArea.UPSTREAM, Fault.UpstreamReplaced.class, draw -> new Fault.UpstreamReplaced(draw.coin()));
+            FaultArea.UPSTREAM, Fault.UpstreamReplaced.class, draw -> new Fault.UpstreamReplaced(draw.coin())),
+
+    ORCHESTRATORS_DOWN(
+            FaultArea.ORCHESTRATOR, Fault.OrchestratorsDown.class, 5, 40, _ -> new Fault.OrchestratorsDown()),
+    ORCHESTRATORS_FROZEN(
+            FaultArea.ORCHESTRATOR, Fault.OrchestratorsFrozen.class, 5, 40, _ -> new Fault.OrchestratorsFrozen()),
+    ORCHESTRATORS_CUT_FROM_HOSTS(
+            FaultArea.ORCHESTRATOR,
+            Fault.OrchestratorsCutFromHosts.class,
+            5,
+            40,
+            _ -> new Fault.OrchestratorsCutFromHosts()),
+    ORCHESTRATORS_CUT_FROM_ETCD(
+            FaultArea.ORCHESTRATOR,
+            Fault.OrchestratorsCutFromEtcd.class,
+            5,
+            40,
+            _ -> new Fault.OrchestratorsCutFromEtcd()),
+    ORCHESTRATORS_WITHOUT_JOURNAL(
+            FaultArea.ORCHESTRATOR,
+            Fault.OrchestratorsWithoutJournal.class,
+            5,
+            40,
+            _ -> new Fault.OrchestratorsWithoutJournal()),
+    ORCHESTRATORS_BACK(FaultArea.ORCHESTRATOR, Fault.OrchestratorsBack.class, _ -> new Fault.OrchestratorsBack()),
+    OLD_AGENT(FaultArea.ORCHESTRATOR, Fault.OldAgent.class, 5, 40, draw -> new Fault.OldAgent(draw.target()));
 
     private static final Map<String, FaultKind> BY_WORD =
             Arrays.stream(values()).collect(Collectors.toMap(FaultKind::word, Function.identity()));
@@ -214,6 +239,11 @@ public enum FaultKind {
     /** Whether it goes on until it is ended; the others are over at once. */
     public boolean lasts() {
         return mostSeconds > 0;
+    }
+
+    /** Whether agents have to decide in a plan with it. */
+    public boolean isUnattended() {
+        return Fault.Unattended.class.isAssignableFrom(type);
     }
 
     Fault draw(Draw draw) {

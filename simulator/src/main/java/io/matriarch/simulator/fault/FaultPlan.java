@@ -46,6 +46,11 @@ public record FaultPlan(
         this(nodes, 0, false, false, faults);
     }
 
+    /** Whether agents start by themselves and decide when no orchestrator does. */
+    public boolean agentsDecide() {
+        return faults.stream().anyMatch(planned -> planned.fault() instanceof Fault.Unattended);
+    }
+
     /** The plan without its {@code index}-th fault. */
     public FaultPlan without(int index) {
         var rest = new ArrayList<>(faults);

@@ -25,7 +25,9 @@ public enum Moment {
     /** The change was given up. */
     ABANDONED,
     /** A standby streams. */
-    STREAMING;
+    STREAMING,
+    /** An agent has acquired the decider key. */
+    DECIDER_ACQUIRED;
 
     /** In plans: such as {@code key-taken}. */
     public String word() {

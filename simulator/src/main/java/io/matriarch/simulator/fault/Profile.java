@@ -61,7 +61,13 @@ public record Profile(
         /** As {@link #SWARM}, from the moment the cluster is declared. */
         BUILDING,
         /** No failure: stalls of up to five seconds, one after the other, under a {@link Workload#busy} workload. */
-        STALLS
+        STALLS,
+        /** As {@link #SINGLE}, with no orchestrator. */
+        UNATTENDED_SINGLE,
+        /** As {@link #CASCADE}, with no orchestrator. */
+        UNATTENDED_CASCADE,
+        /** One fault that costs a leader its place, and the decider changes at steps of the failover. */
+        HAND_OVER
     }
 
     /** So that two may lead beside the leader: what a fault costs and may cost is said of such clusters. */
@@ -196,6 +202,10 @@ public record Profile(
                     case MOMENTS -> moments(chance, room);
                     case SWARM, BUILDING -> swarm(chance, room);
                     case STALLS -> Stalls.draw(kinds, chance, room);
+                    case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
+                    case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
+                    case HAND_OVER ->
+                        UnattendedPlans.interrupted(moments(chance, room).getFirst(), chance, room);
                 });
     }
 
@@ -307,6 +317,7 @@ public record Profile(
     private static List<FaultKind> usual() {
         return Arrays.stream(FaultKind.values())
                 .filter(kind -> kind != FaultKind.ORCHESTRATOR_PAUSED
+                        && !kind.isUnattended()
                         && !UNUSUAL.contains(kind)
                         && !ONLY_ALONE.contains(kind)
                         && !OF_STANDBY_CLUSTERS.contains(kind))
@@ -361,6 +372,12 @@ public record Profile(
                         ofStandbys,
                         Durability.QUORUM,
                         true));
+        addUnattended(
+                all,
+                every.stream()
+                        .filter(kind -> kind.area() != FaultArea.ORCHESTRATOR
+                                && (kind.area() != FaultArea.OPERATOR || kind == FaultKind.PAUSE))
+                        .toList());
         for (var area : FaultArea.values()) {
             var name = area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {
@@ -385,6 +402,34 @@ public record Profile(
                             OF_STANDBY_CLUSTERS.contains(kind)));
         }
         return all;
+    }
+
+    private static void addUnattended(Map<String, Profile> all, List<FaultKind> kinds) {
+        var profiles = List.of(
+                new Profile(
+                        "no-orchestrator",
+                        "exactly one fault while all orchestrators are lost",
+                        Style.UNATTENDED_SINGLE,
+                        kinds,
+                        Durability.AS_SET,
+                        false),
+                new Profile(
+                        "no-orchestrator-cascade",
+                        "two to six faults while all orchestrators are lost",
+                        Style.UNATTENDED_CASCADE,
+                        kinds,
+                        Durability.AS_SET,
+                        false),
+                new Profile(
+                        "hand-over",
+                        "the decider is lost, stalls or is replaced at specific steps of a failover",
+                        Style.HAND_OVER,
+                        kinds,
+                        Durability.AS_SET,
+                        false));
+        profiles.forEach(profile -> add(all, profile));
+        profiles.forEach(profile ->
+                add(all, inQuorumMode("quorum-" + profile.name(), profile.sentence(), profile.style(), kinds)));
     }
 
     private static void add(

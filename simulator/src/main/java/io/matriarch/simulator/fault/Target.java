@@ -9,5 +9,7 @@ public enum Target {
     /** Another standby than {@link #CANDIDATE}; the same when there is one standby only. */
     STANDBY,
     /** Every node. */
-    ALL
+    ALL,
+    /** The node whose agent holds the decider key; {@link #CANDIDATE} while none does. */
+    DECIDER
 }

@@ -6,7 +6,9 @@ import io.matriarch.agent.WorkResult;
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -22,6 +24,9 @@ import java.util.Optional;
 
 /** Something that happened in the world, as an all-knowing observer sees it. */
 public sealed interface Happening {
+
+    /** Stands where an orchestrator is named, for what comes from an agent that holds the decider key. */
+    String AGENTS = "agents";
 
     // Clients
 
@@ -150,6 +155,20 @@ public sealed interface Happening {
 
     /** The key {@code written} was written, and would have been although somebody had written {@code changed} since the writer last looked. */
     record ChangeOverlooked(String written, String changed) implements Happening {}
+
+    /** The decider key was written, or is gone. */
+    record DeciderChanged(Optional<String> holder) implements Happening {}
+
+    /** An orchestrator has stored its state after {@code sequence} events, and deleted the decision log. */
+    record StateStored(long sequence, Optional<LeadershipChange> change, boolean paused) implements Happening {}
+
+    /** An agent has written that entry of the decision log. */
+    record AgentDecided(int number, LoggedDecision entry) implements Happening {
+        /** The name of an agent as a decider, where an orchestrator's would stand. */
+        public static String nameOf(InstanceId decider) {
+            return "the agent of " + decider;
+        }
+    }
 
     // Orchestrators
 

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.simulator.history.Bounds;
+import io.matriarch.simulator.history.DecisionOrder;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.BecameWritable;
 import io.matriarch.simulator.history.Happening.EventPersisted;
@@ -30,14 +31,19 @@ public final class Checkers implements History.Listener {
     private final OutageWithinRto outages;
     private final LossWithinRpo losses;
     private final SlowIsNotDead stalls;
-    private final Checker[] all;
+    private Checker[] all;
     private final Checker[] ofWrites;
     private final Checker[] ofLocalWrites;
-    private final Checker[] ofReports;
+    private Checker[] ofReports;
+    /** Those that see the journal as it is written, where the others see the agents' decisions when etcd has them. */
+    private final List<Checker> ofJournal;
+
+    private final History.Listener inOrder = new DecisionOrder(this::judge);
     private long nowNanos;
     private boolean ended;
 
-    private Checkers(Bounds bounds, @Nullable Disks disks, boolean usual, Consumer<Violation> sink) {
+    private Checkers(
+            Bounds bounds, @Nullable Disks disks, boolean usual, boolean agentsDecide, Consumer<Violation> sink) {
         verdicts = new Verdicts(sink);
         var lease = Terms.of(bounds).lease();
         vouches = new Vouches(scene, lease.ttl());
@@ -58,12 +64,34 @@ public final class Checkers implements History.Listener {
                 new NoOperationStuck(scene, verdicts));
         all = disks == null
                 ? fromOutside.toArray(Checker[]::new)
-                : Stream.concat(fromOutside, omniscient(bounds, disks, windows)).toArray(Checker[]::new);
+                : Stream.concat(fromOutside, omniscient(bounds, disks, windows))
+                        .filter(checker -> !agentsDecide || !readsTheJournal(checker))
+                        .toArray(Checker[]::new);
+        ofJournal = agentsDecide
+                ? List.of(
+                        new OneWriterPerSequenceNumber(verdicts),
+                        ReplayIsLiveState.ofJournalOnly(verdicts, scene.forks()),
+                        new DecisionsReachTheJournal(verdicts))
+                : List.of();
         ofWrites = Stream.of(all).filter(Checker::hearsWrites).toArray(Checker[]::new);
         ofLocalWrites = Stream.of(ofWrites)
                 .filter(checker -> !judgesAvailability(checker))
                 .toArray(Checker[]::new);
         ofReports = Stream.of(all).filter(Checker::hearsReports).toArray(Checker[]::new);
+    }
+
+    /** Those are in {@link #ofJournal} instead. */
+    private static boolean readsTheJournal(Checker checker) {
+        return checker instanceof OneWriterPerSequenceNumber || checker instanceof ReplayIsLiveState;
+    }
+
+    /** Without those that compare an event with the one before it, whoever decided that. */
+    private static Checker[] withoutSingleSequence(Checker[] checkers) {
+        return Stream.of(checkers)
+                .filter(checker -> !(checker instanceof EventsSayWhatIsSo
+                        || checker instanceof ChangesAreTimedRight
+                        || checker instanceof NothingOverAndOver))
+                .toArray(Checker[]::new);
     }
 
     /** A primary that only a client on its own host can write to is not available. */
@@ -132,7 +160,12 @@ public final class Checkers implements History.Listener {
      * @param sink hears of every violation, at the latest when the trial ends
      */
     public static Checkers all(Bounds bounds, Disks disks, boolean usual, Consumer<Violation> sink) {
-        return new Checkers(bounds, disks, usual, sink);
+        return new Checkers(bounds, disks, usual, false, sink);
+    }
+
+    /** As {@link #all}, for a trial in which agents decide while no orchestrator does. */
+    public static Checkers whereAgentsDecide(Bounds bounds, Disks disks, Consumer<Violation> sink) {
+        return new Checkers(bounds, disks, false, true, sink);
     }
 
     /**
@@ -142,7 +175,7 @@ public final class Checkers implements History.Listener {
      * @param sink hears of every violation, at the latest when the trial ends
      */
     public static Checkers fromOutside(Bounds bounds, Consumer<Violation> sink) {
-        return new Checkers(bounds, null, false, sink);
+        return new Checkers(bounds, null, false, false, sink);
     }
 
     /** The trial has stalls and no failure: every change of primary and every killed process is a violation. Call it before the trial begins. */
@@ -165,6 +198,22 @@ public final class Checkers implements History.Listener {
         if (ended) {
             return;
         }
+        for (var i = 0; i < ofJournal.size(); i++) {
+            ofJournal.get(i).on(atNanos, happening);
+        }
+        if (!ofJournal.isEmpty()) {
+            var hadForked = scene.forks().hasForked();
+            scene.forks().on(happening);
+            if (scene.forks().hasForked() && !hadForked) {
+                verdicts.excused(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, Exemption.TWO_ACCOUNTS.reason());
+                all = withoutSingleSequence(all);
+                ofReports = withoutSingleSequence(ofReports);
+            }
+        }
+        inOrder.on(atNanos, happening);
+    }
+
+    private void judge(long atNanos, Happening happening) {
         nowNanos = atNanos;
         if (happening instanceof WriteAcknowledged write) {
             tell(write.local() ? ofLocalWrites : ofWrites, atNanos, happening);
@@ -199,6 +248,7 @@ public final class Checkers implements History.Listener {
         for (var checker : all) {
             checker.end(nowNanos, truth);
         }
+        ofJournal.forEach(checker -> checker.end(nowNanos, truth));
         ended = true;
     }
 

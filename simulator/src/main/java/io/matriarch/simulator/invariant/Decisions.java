@@ -105,12 +105,14 @@ final class Decisions {
                         trouble -> nowNanos - trouble.beganNanos() > SEVERED_NANOS && trouble.endedNanos() > nowNanos);
     }
 
-    private static boolean severs(Fault fault) {
+    private boolean severs(Fault fault) {
         return fault instanceof Fault.HostCrashed
                 || fault instanceof Fault.PowerLost
                 || fault instanceof Fault.DataLost
                 || fault instanceof Fault.NodeCutOff
-                || fault instanceof Fault.CutFromOrchestrators;
+                || (scene.forks().isByAgent()
+                        ? fault instanceof Fault.CutFromEtcd
+                        : fault instanceof Fault.CutFromOrchestrators);
     }
 
     /** The facts on which {@code event} says that it rests. */

@@ -25,7 +25,8 @@ public enum Exemption {
     CLOCK_TOO_SLOW(Kind.DESIGN_LIMIT, "clock slower than the margin covers"),
     AGENT_AND_WATCHDOG_GONE(
             Kind.DESIGN_LIMIT, "agent and watchdog process failed together", "agent and deadman gone at once"),
-    ORCHESTRATOR_CLOCK_SET(Kind.DESIGN_LIMIT, "the orchestrator's clock was set");
+    ORCHESTRATOR_CLOCK_SET(Kind.DESIGN_LIMIT, "the orchestrator's clock was set"),
+    TWO_ACCOUNTS(Kind.DESIGN_LIMIT, "an orchestrator without etcd recorded events while agents decided");
 
     /** Whether a change of the product could remove it. */
     public enum Kind {

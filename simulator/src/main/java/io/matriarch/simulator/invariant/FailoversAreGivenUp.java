@@ -126,6 +126,7 @@ final class FailoversAreGivenUp implements Checker {
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
                     Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

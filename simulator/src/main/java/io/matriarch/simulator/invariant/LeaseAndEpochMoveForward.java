@@ -67,7 +67,9 @@ final class LeaseAndEpochMoveForward implements Checker {
                     "a leader is assigned in epoch %s, but epoch %s is already recorded"
                             .formatted(epoch, scene.recorded()));
         }
+        // After a fork only one of two decisions for an epoch is stored in etcd: DecisionsReachTheJournal checks that.
         scene.journal()
+                .filter(_ -> !scene.forks().hasForked())
                 .filter(state -> !state.epoch().isBefore(epoch))
                 .filter(state -> state.change()
                         .filter(change -> change instanceof LeadershipChange.Revocation

@@ -96,6 +96,8 @@ final class NoFailoverWithoutAFault implements Checker {
                 .anyMatch(trouble -> trouble.fault() instanceof Fault.OnNodes
                         // Agents hang up on the one that came first, which takes its time to be back.
                         || trouble.fault() instanceof Fault.TwoOrchestrators
+                        || trouble.fault() instanceof Fault.OrchestratorsCutFromHosts
+                        || trouble.fault() instanceof Fault.OldAgent
                         || isAReason(trouble, Optional.empty()));
     }
 
@@ -200,6 +202,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
                     Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,

@@ -168,9 +168,10 @@ final class OldLeaderIsGone implements Checker {
         }
     }
 
-    /** Parameters that were declared go round all the same. */
+    /** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link DecisionsReachTheJournal}). */
     private void judgePause(long atNanos, InstanceId from, Grounds grounds) {
         if (!grounds.ordered()
+                && !scene.forks().isByAgent()
                 && scene.journal()
                         .filter(state -> state.paused() && state.rollout().isEmpty())
                         .isPresent()) {

@@ -68,6 +68,7 @@ final class ReplayIsLiveState implements Checker {
     private final Set<InstanceId> suspected = new HashSet<>();
     private final Set<InstanceId> removed = new HashSet<>();
     private final Chronicle journal = new Chronicle();
+    private Forks forks = new Forks();
     private String lastWriter = "";
     private boolean clusterRemoved;
     private long persisted;
@@ -140,6 +141,25 @@ final class ReplayIsLiveState implements Checker {
 
     ReplayIsLiveState(Verdicts verdicts) {
         this.verdicts = verdicts;
+    }
+
+    /** One that leaves what agents are told to {@link DecisionsReachTheJournal}: it may be recorded in etcd alone. */
+    static Checker ofJournalOnly(Verdicts verdicts, Forks forks) {
+        var whole = new ReplayIsLiveState(verdicts);
+        whole.forks = forks;
+        return new Checker() {
+            @Override
+            public void on(long atNanos, Happening happening) {
+                if (!(happening instanceof Told told && told.orchestrator().equals(Happening.AGENTS))) {
+                    whole.on(atNanos, happening);
+                }
+            }
+
+            @Override
+            public void end(long atNanos, Truth truth) {
+                whole.end(atNanos, truth);
+            }
+        };
     }
 
     @Override
@@ -308,14 +328,14 @@ final class ReplayIsLiveState implements Checker {
         });
     }
 
-    /** Reads them twice: with the production fold, and without. */
+    /** Reads them twice: with the production fold, and without, unless the journal holds both sides of a fork. */
     private ClusterState replay(long atNanos, ClusterName name, List<ClusterEvent> events) {
         var replayed = ClusterState.unknown(name);
         var read = new Chronicle();
         var complaint = Optional.<String>empty();
         for (var event : events) {
             replayed = replayed.evolve(event);
-            if (complaint.isEmpty()) {
+            if (complaint.isEmpty() && !forks.hasForked()) {
                 read.on(event);
                 complaint = read.complaint(replayed).map(what -> "after %s %s".formatted(event, what));
             }

@@ -38,6 +38,7 @@ final class Scene {
 
     private final Troubles troubles = new Troubles();
     private final Lineage lineage = new Lineage();
+    private final Forks forks = new Forks();
     private final Hearsay hearsay = new Hearsay();
     private final SortedMap<InstanceId, Epoch> pledged = new TreeMap<>();
     private final SortedMap<InstanceId, Long> agents = new TreeMap<>();
@@ -134,6 +135,10 @@ final class Scene {
 
     Lineage lineage() {
         return lineage;
+    }
+
+    Forks forks() {
+        return forks;
     }
 
     Hearsay hearsay() {

@@ -179,6 +179,7 @@ final class WhoCanLeadLeads implements Checker {
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
                     Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,
                     Fault.JournalAmbiguous _,

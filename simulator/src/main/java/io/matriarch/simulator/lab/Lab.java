@@ -241,6 +241,14 @@ public final class Lab implements AutoCloseable {
         return api;
     }
 
+    /** Starts the agent of a host as its systemd unit does at boot, with no orchestrator. */
+    public void startAgent(LabHost host) {
+        var service = workplace.node(host.instance()).resolve("agent/service.sh");
+        var command = new ArrayList<>(Namespaces.inside(net.node(host.instance().seq())));
+        command.addAll(account.running(List.of("sh", service.toString(), "run")));
+        children.start("unit-" + host.instance(), workplace.root(), command);
+    }
+
     /** Who holds the leader key; nothing when nobody does, or etcd does not say. */
     public String holder() {
         return etcd.holder("%s%s/leader".formatted(settings.namespace(), LabFiles.CLUSTER));

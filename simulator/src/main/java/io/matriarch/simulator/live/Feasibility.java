@@ -48,6 +48,13 @@ public final class Feasibility {
             case ORCHESTRATOR_CRASHED_AFTER_PERSIST -> Optional.of("a live run cannot observe that step");
             case TWO_ORCHESTRATORS -> Optional.of("a live run has only one orchestrator");
             case ORCHESTRATOR_PAUSED -> Optional.of("a live run does not pause the orchestrator");
+            case ORCHESTRATORS_DOWN,
+                    ORCHESTRATORS_FROZEN,
+                    ORCHESTRATORS_CUT_FROM_HOSTS,
+                    ORCHESTRATORS_CUT_FROM_ETCD,
+                    ORCHESTRATORS_WITHOUT_JOURNAL,
+                    ORCHESTRATORS_BACK,
+                    OLD_AGENT -> Optional.of("a live run follows the cluster through its orchestrator");
             case PARAMETERS_CHANGED, DURABILITY_CHANGED -> Optional.of("a live run does not change the inventory");
             case CLUSTER_PROMOTED, UPSTREAM_CUT_OFF, UPSTREAM_CRASHED, UPSTREAM_REPLACED -> Optional.of(NOBODY_OUTSIDE);
             case SNAPSHOT_STALE, JOURNAL_DOWN, JOURNAL_SLOW, JOURNAL_AMBIGUOUS ->

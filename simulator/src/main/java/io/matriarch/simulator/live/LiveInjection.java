@@ -103,6 +103,7 @@ final class LiveInjection {
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
                     Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
                     Fault.SnapshotStale _,
                     Fault.JournalDown _,
                     Fault.JournalSlow _,
@@ -230,7 +231,8 @@ final class LiveInjection {
     private List<LabHost> hostsOf(Target target) {
         return switch (target) {
             case LEADER -> List.of(leader());
-            case CANDIDATE -> List.of(toLead().orElseGet(() -> standbys().getFirst()));
+            case CANDIDATE, DECIDER ->
+                List.of(toLead().orElseGet(() -> standbys().getFirst()));
             case STANDBY -> List.of(standbys().getLast());
             case ALL -> lab.hosts();
         };

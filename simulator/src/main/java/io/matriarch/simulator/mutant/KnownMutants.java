@@ -17,7 +17,8 @@ final class KnownMutants {
                         HasteMutants.all(),
                         RepairMutants.all(),
                         QuorumMutants.all(),
-                        FailsafeMutants.all())
+                        FailsafeMutants.all(),
+                        DeciderMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -29,6 +29,12 @@ public final class Gate {
     private static final List<Part> BUSY =
             List.of(new Part("busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));
 
+    /** The agents decide. These trials take about three times as long. */
+    private static final List<Part> UNATTENDED = Stream.of("no-orchestrator", "no-orchestrator-cascade", "hand-over")
+            .flatMap(profile -> Stream.of(profile, "quorum-" + profile))
+            .map(profile -> new Part(profile, new Seeds(1, 50)))
+            .toList();
+
     private static final Duration MOST = Duration.ofMinutes(3);
 
     private record Part(String profile, Seeds seeds) {}
@@ -49,7 +55,7 @@ public final class Gate {
         var worst = 0;
         var needed = new ExemptionBudget();
         var complete = true;
-        for (var part : Stream.concat(PARTS.stream(), BUSY.stream()).toList()) {
+        for (var part : Stream.of(PARTS, BUSY, UNATTENDED).flatMap(List::stream).toList()) {
             var own = setup.with(Profile.named(part.profile())).inside(part.profile());
             console.say("== %s, seeds %s".formatted(part.profile(), part.seeds()));
             var tally = new Tally();
@@ -66,10 +72,11 @@ public final class Gate {
             worst = worse(worst, compare(laboratory.budget().get(), needed).exitCode());
         }
         var took = Duration.ofNanos(laboratory.wall().nanos() - began);
-        console.say("gate: %s with faults and %s of busy clusters in %s%s"
+        console.say("gate: %s with faults, %s of busy clusters and %s without an orchestrator in %s%s"
                 .formatted(
                         Words.counted(seeds(PARTS), "seed"),
                         Words.count(seeds(BUSY)),
+                        Words.count(seeds(UNATTENDED)),
                         Words.millis(took.toMillis()),
                         took.compareTo(MOST) > 0
                                 ? ", longer than the %s it should take".formatted(Words.millis(MOST.toMillis()))

@@ -27,9 +27,15 @@ final class Scope {
     /** The faults that an outage from {@code fromNanos} to {@code toNanos} may come of, in the order in which they began. */
     private List<Trouble> felt(long fromNanos, long toNanos) {
         return troubles.all().stream()
-                .filter(trouble -> trouble.beganNanos() <= toNanos)
+                .filter(trouble -> !isCircumstance(trouble) && trouble.beganNanos() <= toNanos)
                 .filter(trouble -> trouble.beganNanos() >= fromNanos || trouble.isFelt(fromNanos, RECOVERY_NANOS))
                 .toList();
+    }
+
+    /** The bound holds without an orchestrator too, so its loss does not count as a second fault. A new decider in the middle of a failover does. */
+    private static boolean isCircumstance(Trouble trouble) {
+        return trouble.fault() instanceof Fault.Unattended
+                && !(trouble.fault() instanceof Fault.OldAgent || trouble.fault() instanceof Fault.OrchestratorsBack);
     }
 
     /** The word of the fault that an outage comes of: the first that began in it, else the last before; {@code none} without one. */
@@ -38,6 +44,9 @@ final class Scope {
         for (var trouble : troubles.all()) {
             if (trouble.beganNanos() > toNanos) {
                 break;
+            }
+            if (trouble.fault() instanceof Fault.Unattended) {
+                continue;
             }
             cause = trouble.fault().word();
             if (trouble.beganNanos() >= fromNanos) {
@@ -117,6 +126,7 @@ final class Scope {
                     Fault.OrchestratorCrashedAfterPersist _,
                     Fault.TwoOrchestrators _,
                     Fault.OrchestratorPaused _,
+                    Fault.Unattended _,
                     Fault.SnapshotStale _,
                     Fault.Switchover _,
                     Fault.ForcedFailover _,

@@ -12,6 +12,7 @@ import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.story.Line.Mark;
 import io.matriarch.simulator.trial.TrialResult;
+import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +116,21 @@ public final class Story implements History.Listener {
                         ETCD,
                         "%s is written without a check for a concurrent change of %s".formatted(written, changed));
             case Happening.StandbysRecorded(var record, var _) -> say(at, ETCD, Facts.recorded(record));
+            case Happening.DeciderChanged(var holder) ->
+                say(
+                        at,
+                        ETCD,
+                        holder.map("the decider key is written by %s"::formatted)
+                                .orElse("the decider key is free"));
+            case Happening.StateStored stored ->
+                say(at, ETCD, "has the cluster state after event " + stored.sequence());
+            case Happening.AgentDecided(var number, var entry) ->
+                entry.events()
+                        .forEach(event -> say(
+                                at,
+                                ETCD,
+                                "decision %d of %s: %s"
+                                        .formatted(number, entry.decider(), new EventNarrator().sentence(event))));
             case Happening.OrchestratorStarted(var who) -> say(at, who, "starts managing the cluster");
             case Happening.OrchestratorEnded(var who, var why) -> say(at, who, "exited: " + why);
             case Happening.JournalRead(var who) -> say(at, who, "replays the journal; no agent has reported yet");

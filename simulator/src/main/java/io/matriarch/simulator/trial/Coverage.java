@@ -41,6 +41,8 @@ public final class Coverage implements History.Listener {
             case Happening.CanaryAcknowledged _ -> count("canary acknowledged");
             case Happening.AppealTold(var by, var appeal) ->
                 count(by.equals(appeal.leader()) ? "appeal without etcd" : "consent to an appeal");
+            case Happening.AgentDecided(var _, var entry) ->
+                count(entry.events().isEmpty() ? "decider key acquired by an agent" : "decision of an agent");
             case Happening.WalDiscarded _ -> count("WAL discarded");
             case Happening.WriteFailed _,
                     Happening.WriteUnknown _,
@@ -67,6 +69,8 @@ public final class Coverage implements History.Listener {
                     Happening.KeyGone _,
                     Happening.EpochRecorded _,
                     Happening.ChangeOverlooked _,
+                    Happening.DeciderChanged _,
+                    Happening.StateStored _,
                     Happening.StandbysRecorded _,
                     Happening.OrchestratorEnded _,
                     Happening.Told _,

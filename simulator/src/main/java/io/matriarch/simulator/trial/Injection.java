@@ -1,6 +1,7 @@
 package io.matriarch.simulator.trial;
 
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.lease.DeciderKeys;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
@@ -153,6 +154,7 @@ final class Injection {
                 holds.hold("orchestrator down", world.orchestrators::crashAfterNextPersist, world.orchestrators::back);
             case Fault.TwoOrchestrators() -> toggle("two orchestrators", world.orchestrators::twoLive);
             case Fault.OrchestratorPaused() -> toggle("orchestrator paused", world::pauseOrchestrators);
+            case Fault.Unattended unattended -> withoutOrchestrators(unattended);
             case Fault.SnapshotStale() -> once(world.orchestrators::staleSnapshot);
             case Fault.JournalDown() -> toggle("journal down", world.orchestrators::journalDown);
             case Fault.JournalSlow(var seconds) ->
@@ -179,6 +181,33 @@ final class Injection {
                 holds.hold(
                         "paused", () -> command(new ClusterCommand.Pause()), () -> insist(new ClusterCommand.Resume()));
         };
+    }
+
+    private Runnable withoutOrchestrators(Fault.Unattended fault) {
+        var orchestrators = world.orchestrators;
+        return switch (fault) {
+            case Fault.OrchestratorsDown() ->
+                holds.hold("all orchestrators down", orchestrators::crashAll, orchestrators::restartAll);
+            case Fault.OrchestratorsFrozen() -> toggle("orchestrator paused", world::pauseOrchestrators);
+            case Fault.OrchestratorsCutFromHosts() ->
+                cutOrchestratorsFrom(world.all().stream().map(Node::place).toList());
+            case Fault.OrchestratorsCutFromEtcd() -> cutOrchestratorsFrom(world.etcdPlaces());
+            case Fault.OrchestratorsWithoutJournal() -> toggle("journal down", orchestrators::journalDown);
+            case Fault.OrchestratorsBack() ->
+                once(() -> List.copyOf(ongoing).stream()
+                        .filter(other -> other.fault().fault() instanceof Fault.Unattended)
+                        .forEach(this::end));
+            case Fault.OldAgent(var target) ->
+                Holds.all(nodesOf(target).stream()
+                        .map(node -> toggle("old agent " + node.place(), node::runOldAgent))
+                        .toList());
+        };
+    }
+
+    private Runnable cutOrchestratorsFrom(List<Place> others) {
+        return Holds.all(world.orchestratorPlaces().stream()
+                .map(place -> cutBoth(place, others))
+                .toList());
     }
 
     private Runnable onUpstream(Fault.OnUpstream fault, OutsidePrimary outside) {
@@ -363,6 +392,12 @@ final class Injection {
             case CANDIDATE -> List.of(toLead().orElseGet(() -> standbys().getFirst()));
             case STANDBY -> List.of(standbys().getLast());
             case ALL -> List.copyOf(world.all());
+            case DECIDER ->
+                world.etcd
+                        .decider()
+                        .filter(holder -> !DeciderKeys.isOrchestrator(holder))
+                        .map(holder -> List.of(world.node(InstanceId.parse(holder))))
+                        .orElseGet(() -> nodesOf(Target.CANDIDATE));
         };
     }
 

@@ -30,6 +30,10 @@ final class Moments {
             case Happening.BecameWritable _ -> Optional.of(Moment.PROMOTED);
             case Happening.StreamingBegan _ -> Optional.of(Moment.STREAMING);
             case Happening.EventPersisted persisted -> of(persisted.event());
+            case Happening.AgentDecided(var _, var entry) ->
+                entry.events().isEmpty()
+                        ? Optional.of(Moment.DECIDER_ACQUIRED)
+                        : of(entry.events().getLast());
             default -> Optional.empty();
         };
     }

@@ -97,7 +97,10 @@ public final class Trial implements TrialRunner {
             var usual = settings.isUsual()
                     && !plan.whileBuilding()
                     && plan.nodes() - plan.offline() > FaultPlan.LEAST_NODES;
-            checkers = Checkers.all(settings.bounds(), new WorldDisks(this::node), usual, violations::add);
+            var disks = new WorldDisks(this::node);
+            checkers = plan.agentsDecide()
+                    ? Checkers.whereAgentsDecide(settings.bounds(), disks, violations::add)
+                    : Checkers.all(settings.bounds(), disks, usual, violations::add);
             if (settings.isOnlyBusy(plan)) {
                 checkers.allowNoFailover();
             }

@@ -20,6 +20,7 @@ import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
 import io.matriarch.simulator.world.client.Clients;
 import io.matriarch.simulator.world.client.Server;
+import io.matriarch.simulator.world.etcd.VirtualCaller;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.node.VirtualConnector;
@@ -64,6 +65,7 @@ final class World {
     private final AkkaRuntime runtime;
     private final TreeMap<NodeAddress, Node> byAddress = new TreeMap<>();
     private final TreeMap<Integer, VirtualConnector> connectors = new TreeMap<>();
+    private final TreeMap<Integer, VirtualCaller> callers = new TreeMap<>();
     private long operations;
     private long clockOffsetNanos;
     private boolean independent;
@@ -90,6 +92,9 @@ final class World {
                     instance.id(), instance.address(), time, chance, calibration, network, this::postgresAt, history);
             var node = new Node(
                     instance.id(), instance.address(), time, chance, calibration, network, postgres, etcd, history);
+            if (plan.agentsDecide()) {
+                node.runUnderSystemd();
+            }
             nodes.put(instance.id(), node);
             byAddress.put(instance.address(), node);
         }
@@ -119,6 +124,7 @@ final class World {
     }
 
     private void disconnect(int orchestrator) {
+        Optional.ofNullable(callers.remove(orchestrator)).ifPresent(VirtualCaller::forget);
         var connector = connectors.remove(orchestrator);
         if (connector != null) {
             connector.gone();
@@ -136,6 +142,8 @@ final class World {
                 network,
                 history);
         connectors.put(number, connector);
+        var caller = etcd.caller(place);
+        callers.put(number, caller);
         InstantSource clock = () -> time.instant().plusNanos(clockOffsetNanos);
         return new Surroundings(
                 connector,
@@ -144,7 +152,8 @@ final class World {
                 clock,
                 time::nowNanos,
                 () -> new OperationId("op-" + ++operations),
-                instance -> chance.of("supervisor " + place + " " + instance));
+                instance -> chance.of("supervisor " + place + " " + instance),
+                Optional.of(_ -> caller));
     }
 
     private Optional<VirtualPostgres> postgresAt(NodeAddress address) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ProfileTest {
@@ -18,6 +19,13 @@ class ProfileTest {
 
     private static final Set<FaultKind> USUAL = EnumSet.complementOf(EnumSet.of(
             FaultKind.ORCHESTRATOR_PAUSED,
+            FaultKind.ORCHESTRATORS_DOWN,
+            FaultKind.ORCHESTRATORS_FROZEN,
+            FaultKind.ORCHESTRATORS_CUT_FROM_HOSTS,
+            FaultKind.ORCHESTRATORS_CUT_FROM_ETCD,
+            FaultKind.ORCHESTRATORS_WITHOUT_JOURNAL,
+            FaultKind.ORCHESTRATORS_BACK,
+            FaultKind.OLD_AGENT,
             FaultKind.AGENT_BROKEN,
             FaultKind.LOGINS_BROKEN,
             FaultKind.KILLED_UNDER_LOAD,
@@ -152,7 +160,7 @@ class ProfileTest {
                         .flatMap(fault -> fault.upon().stream())
                         .map(Cue::moment)
                         .distinct())
-                .containsExactlyInAnyOrder(Moment.values());
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Moment.DECIDER_ACQUIRED)));
     }
 
     @Test
@@ -163,6 +171,9 @@ class ProfileTest {
                 kinds.addAll(COSTS_THE_LEADERSHIP);
             } else if (profile.style() == Profile.Style.SINGLE_AND_PROMOTION) {
                 kinds.add(FaultKind.CLUSTER_PROMOTED);
+            } else if (profile.name().contains("no-orchestrator") || profile.style() == Profile.Style.HAND_OVER) {
+                kinds.addAll(COSTS_THE_LEADERSHIP);
+                Stream.of(FaultKind.values()).filter(FaultKind::isUnattended).forEach(kinds::add);
             }
             for (var seed = 1; seed <= 100; seed++) {
                 var plan = profile.draw(seed, 3, 3, Duration.ofSeconds(3));

@@ -1,6 +1,8 @@
 package io.matriarch.simulator.world.etcd;
 
 import io.matriarch.lease.EtcdReply;
+import io.matriarch.lease.EtcdTransaction;
+import io.matriarch.lease.LeaseStep;
 import io.matriarch.simulator.time.Ticket;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
@@ -55,6 +57,30 @@ final class EtcdClient {
      */
     <A> void ask(long endNanos, boolean writes, Supplier<EtcdReply<A>> request, Consumer<EtcdReply<A>> then) {
         new Call<>(endNanos, writes, request, then).next();
+    }
+
+    /** Carries out the steps of a protocol until {@code end}. */
+    <R> void run(LeaseStep<R> step, long end, Consumer<R> done) {
+        switch (step) {
+            case LeaseStep.Done<R>(var result) -> done.accept(result);
+            case LeaseStep.Transact<R>(var transaction, var then) ->
+                ask(
+                        end,
+                        writes(transaction),
+                        () -> etcd.transact(transaction),
+                        reply -> run(then.apply(reply), end, done));
+            case LeaseStep.Grant<R>(var ttl, var then) ->
+                ask(end, false, () -> etcd.grant(ttl.toSeconds()), reply -> run(then.apply(reply), end, done));
+            case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) ->
+                ask(end, true, () -> etcd.keepAlive(leaseId, read), reply -> run(then.apply(reply), end, done));
+            case LeaseStep.Revoke<R>(var leaseId, var then) ->
+                ask(end, true, () -> etcd.revoke(leaseId), reply -> run(then.apply(reply), end, done));
+        }
+    }
+
+    private static boolean writes(EtcdTransaction transaction) {
+        return !transaction.otherwise().isEmpty()
+                || transaction.then().getFirst() instanceof EtcdTransaction.Operation.Write;
     }
 
     /** The process is dead: it hears nothing more and asks nothing more. What it has sent is on its way. */

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world.etcd;
 
+import io.matriarch.lease.DeciderKeys;
 import io.matriarch.lease.EpochRecord;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
@@ -16,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ final class Store {
 
     private final History history;
     private final Runnable onChange;
+    private final Consumer<String> onKey;
     private final Map<String, Stored> keys = new LinkedHashMap<>();
     private @Nullable LeaderKeys cluster;
     private @Nullable EpochRecord earlier;
@@ -34,8 +38,12 @@ final class Store {
     /** Of an empty etcd it is 1. */
     private long revision = 1;
 
-    /** @param onChange hears when the cluster's leader or epoch key has changed */
-    Store(History history, Runnable onChange) {
+    /**
+     * @param onChange hears when the cluster's leader or epoch key has changed
+     * @param onKey hears of each key that has changed
+     */
+    Store(History history, Runnable onChange, Consumer<String> onKey) {
+        this.onKey = onKey;
         this.history = history;
         this.onChange = onChange;
     }
@@ -66,6 +74,8 @@ final class Store {
                 if (write.leaseId() != 0 && !isLease.test(write.leaseId())) {
                     return new EtcdReply.NoSuchLease<>("requested lease not found");
                 }
+            } else if (operations.get(i) instanceof Operation.DeletePrefix) {
+                written++;
             }
         }
         if (written > 0) {
@@ -76,8 +86,11 @@ final class Store {
         for (var i = 0; i < operations.size(); i++) {
             switch (operations.get(i)) {
                 case Operation.Read(var key) -> read.add(Optional.ofNullable(keys.get(key)));
-                case Operation.Write(var key, var value, var leaseId) ->
+                case Operation.Write(var key, var value, var leaseId) -> {
                     keys.put(key, new Stored(value, revision, leaseId));
+                    changed(key, Optional.of(value));
+                }
+                case Operation.DeletePrefix(var prefix) -> remove((key, _) -> key.startsWith(prefix));
             }
         }
         if (written > 0) {
@@ -135,13 +148,30 @@ final class Store {
 
     /** Deletes what is bound to a lease that is over. */
     void release(long leaseId, String why) {
-        if (keys.values().removeIf(key -> key.leaseId() == leaseId)) {
+        if (remove((_, stored) -> stored.leaseId() == leaseId)) {
             revision++;
         }
         if (taken != null && taken.leaseId() == leaseId) {
             history.note(new Happening.KeyGone(taken.value(), why, revision));
             taken = null;
             onChange.run();
+        }
+    }
+
+    private boolean remove(BiPredicate<String, Stored> which) {
+        var gone = keys.entrySet().stream()
+                .filter(key -> which.test(key.getKey(), key.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        gone.forEach(keys::remove);
+        gone.forEach(key -> changed(key, Optional.empty()));
+        return !gone.isEmpty();
+    }
+
+    private void changed(String key, Optional<String> value) {
+        onKey.accept(key);
+        if (cluster != null) {
+            DeciderNotes.note(history, new DeciderKeys(cluster), key, value);
         }
     }
 
@@ -169,7 +199,7 @@ final class Store {
     }
 
     private void delete(List<String> gone) {
-        if (keys.keySet().removeAll(gone)) {
+        if (remove((key, _) -> gone.contains(key))) {
             revision++;
             if (taken != null) {
                 history.note(new Happening.KeyGone(taken.value(), Happening.KeyGone.BY_HAND, revision));
@@ -219,6 +249,11 @@ final class Store {
     /** Who holds the attended cluster's leader key. */
     Optional<String> holder() {
         return attended(cluster == null ? null : cluster.leader()).map(Stored::value);
+    }
+
+    Optional<String> decider() {
+        return attended(cluster == null ? null : new DeciderKeys(cluster).decider())
+                .map(Stored::value);
     }
 
     /** The attended cluster's epoch; none when nobody took one yet. */

@@ -44,6 +44,8 @@ public final class VirtualEtcd {
     final Calibration calibration;
     final Network network;
 
+    final List<VirtualCaller.KeyWatch> keyWatches = new ArrayList<>();
+
     private final Store store;
     private final Leases leases;
     private final List<Stream> streams = new ArrayList<>();
@@ -60,7 +62,7 @@ public final class VirtualEtcd {
         this.random = chance.of("etcd");
         this.calibration = calibration;
         this.network = network;
-        this.store = new Store(history, this::tellStreams);
+        this.store = new Store(history, this::tellStreams, key -> keyWatches.forEach(watch -> watch.written(key)));
         this.leases = new Leases(time, random, this::works, id -> store.release(id, "expired"));
     }
 
@@ -100,6 +102,11 @@ public final class VirtualEtcd {
     /** The view of an orchestrator on {@code from}. */
     public LeaderWatch watch(Place from) {
         return new VirtualLeaderWatch(this, from);
+    }
+
+    /** The calls of one process on {@code from} for the decider key. */
+    public VirtualCaller caller(Place from) {
+        return new VirtualCaller(this, from);
     }
 
     // Faults
@@ -153,6 +160,7 @@ public final class VirtualEtcd {
 
     /** Every stream falls silent or, more rarely, is cancelled; what happens from now on is in none of them. */
     public void loseWatches() {
+        List.copyOf(keyWatches).forEach(VirtualCaller.KeyWatch::fallSilent);
         for (var stream : List.copyOf(streams)) {
             if (random.nextInt(3) == 0) {
                 stream.cancel();
@@ -187,6 +195,11 @@ public final class VirtualEtcd {
     /** Whose the leader key is. */
     public Optional<String> holder() {
         return store.holder();
+    }
+
+    /** Whose the decider key is. */
+    public Optional<String> decider() {
+        return store.decider();
     }
 
     /** The last epoch that was taken. */

@@ -3,10 +3,8 @@ package io.matriarch.simulator.world.etcd;
 import io.matriarch.agent.LeaseAnswer;
 import io.matriarch.agent.LeaseCall;
 import io.matriarch.agent.LeaseCaller;
-import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.lease.LeaseProtocol;
-import io.matriarch.lease.LeaseStep;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.world.Place;
@@ -34,28 +32,28 @@ public final class VirtualLease {
         var end = etcd.time.nowNanos() + LeaseCaller.patience(timings).toNanos();
         switch (call) {
             case LeaseCall.RecordStandbys(var handle, var next, var seen) ->
-                go(
+                client.run(
                         protocol.recordStandbys(handle, next, seen),
                         end,
                         recording -> done.accept(new LeaseAnswer.Recorded(recording)));
             case LeaseCall.Acquire(var epoch, var claim) ->
-                go(
+                client.run(
                         protocol.acquire(epoch, claim, timings.ttl()),
                         end,
                         acquisition -> done.accept(new LeaseAnswer.Acquired(acquisition)));
             case LeaseCall.RecordLag(var handle, var ahead) ->
-                go(
+                client.run(
                         protocol.recordLag(handle, ahead),
                         end,
                         confirmed -> done.accept(new LeaseAnswer.LagRecorded(confirmed)));
             case LeaseCall.Resume(var handle) ->
-                go(protocol.renew(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
+                client.run(protocol.renew(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
             case LeaseCall.Renew(var handle) ->
-                go(protocol.renew(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
+                client.run(protocol.renew(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
             case LeaseCall.Affirm(var handle) ->
-                go(protocol.affirm(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
+                client.run(protocol.affirm(handle), end, renewal -> done.accept(new LeaseAnswer.Renewed(renewal)));
             case LeaseCall.Release(var handle) ->
-                go(protocol.release(handle), end, release -> done.accept(new LeaseAnswer.Released(release)));
+                client.run(protocol.release(handle), end, release -> done.accept(new LeaseAnswer.Released(release)));
         }
     }
 
@@ -66,7 +64,7 @@ public final class VirtualLease {
             return;
         }
         publishing = true;
-        go(protocol.publish(publication), etcd.time.nowNanos() + PUBLISHING_PATIENCE.toNanos(), taken -> {
+        client.run(protocol.publish(publication), etcd.time.nowNanos() + PUBLISHING_PATIENCE.toNanos(), taken -> {
             publishing = false;
             done.accept(taken);
         });
@@ -80,28 +78,5 @@ public final class VirtualLease {
     /** The agent's process stands still in the middle of its calls, or goes on with them. */
     public void freeze(boolean on) {
         client.freeze(on);
-    }
-
-    private <R> void go(LeaseStep<R> step, long end, Consumer<R> done) {
-        switch (step) {
-            case LeaseStep.Done<R>(var result) -> done.accept(result);
-            case LeaseStep.Transact<R>(var transaction, var then) ->
-                client.ask(
-                        end,
-                        writes(transaction),
-                        () -> etcd.transact(transaction),
-                        reply -> go(then.apply(reply), end, done));
-            case LeaseStep.Grant<R>(var ttl, var then) ->
-                client.ask(end, false, () -> etcd.grant(ttl.toSeconds()), reply -> go(then.apply(reply), end, done));
-            case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) ->
-                client.ask(end, true, () -> etcd.keepAlive(leaseId, read), reply -> go(then.apply(reply), end, done));
-            case LeaseStep.Revoke<R>(var leaseId, var then) ->
-                client.ask(end, true, () -> etcd.revoke(leaseId), reply -> go(then.apply(reply), end, done));
-        }
-    }
-
-    private static boolean writes(EtcdTransaction transaction) {
-        return !transaction.otherwise().isEmpty()
-                || transaction.then().getFirst() instanceof EtcdTransaction.Operation.Write;
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * The host of one instance: a virtual machine with a monotonic clock, a disk for the agent's pledge, PostgreSQL, at most one
- * agent, and its deadman. It comes up without an agent: only orchestrators start them.
+ * agent, and its deadman. It comes up without an agent unless it is {@link #runUnderSystemd under systemd}.
  *
  * <p>A stalled machine stands still as a whole and then goes on as if nothing had been. Its monotonic clock has not counted
  * meanwhile, while etcd's has: that is what a paused virtual machine does, and no deadline on it can notice.
@@ -29,6 +29,8 @@ public final class Node {
 
     private static final long LONGEST_UPTIME_NANOS = Duration.ofDays(400).toNanos();
 
+    private static final Duration RESTART_AFTER = Duration.ofMillis(500);
+
     private final Host host;
     private final NodeAddress address;
     private final VirtualTime time;
@@ -36,6 +38,9 @@ public final class Node {
     private long agentSinceNanos;
     private long processes;
     private long boots = 1;
+    private Optional<VirtualAgent> last = Optional.empty();
+    private boolean underSystemd;
+    private boolean oldAgent;
     private boolean up = true;
     private boolean home;
     private boolean withoutAgents;
@@ -160,6 +165,35 @@ public final class Node {
         boots++;
         host.clock().restart(AFTER_BOOT_NANOS);
         host.postgres().hostBooted();
+        restartAgentSoon();
+    }
+
+    /** Its agent is started at boot and after a failure, and takes part in failover without an orchestrator. Call it before any is started. */
+    public void runUnderSystemd() {
+        underSystemd = true;
+    }
+
+    /** Its agent is of a release that cannot decide and does not report through etcd, or is upgraded. */
+    public void runOldAgent(boolean on) {
+        oldAgent = on;
+        process().ifPresent(running -> running.mayDecide(underSystemd && !on));
+    }
+
+    private void restartAgentSoon() {
+        var boot = boots;
+        if (underSystemd) {
+            host.clock().after(RESTART_AFTER.toNanos(), () -> {
+                if (up && boot == boots) {
+                    last.ifPresent(before -> {
+                        if (isWithoutAgents()) {
+                            restartAgentSoon();
+                        } else {
+                            startAgent(before.keptConfig());
+                        }
+                    });
+                }
+            });
+        }
     }
 
     public void killAgent() {
@@ -274,6 +308,9 @@ public final class Node {
             var started = new VirtualAgent(host, config, ++processes);
             agentSinceNanos = time.nowNanos();
             agent = Optional.of(started);
+            last = agent;
+            started.onFailure(this::restartAgentSoon);
+            started.mayDecide(underSystemd && !oldAgent);
             return started;
         });
     }

@@ -2,6 +2,7 @@ package io.matriarch.simulator.world.node;
 
 import io.matriarch.simulator.time.Appointment;
 import io.matriarch.simulator.time.VirtualTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ final class NodeClock {
     /** What it says now. */
     long nanos() {
         return stalled ? nanosThen : at(time.nowNanos());
+    }
+
+    /** The wall clock, which is right. */
+    Instant wall() {
+        return time.instant();
     }
 
     boolean isStalled() {

@@ -10,6 +10,7 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.Step;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
@@ -81,6 +82,8 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
     private final List<Channel> channels = new ArrayList<>();
     private Optional<AgentState> state = Optional.empty();
+    private Optional<VirtualDecider> decider = Optional.empty();
+    private Runnable onFailure = () -> {};
     private Optional<Proof> proof = Optional.empty();
     /** Until when its server may accept writes, as the deadman was told last. */
     private Optional<Long> deadline = Optional.empty();
@@ -94,6 +97,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private boolean frozen;
     private boolean ended;
     private long lastChannel;
+    private long deciderLives;
 
     /** How long the next look takes. */
     private long lookNanos;
@@ -138,6 +142,35 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         state = Optional.of(
                 AgentState.initial(config, pledge, found, host.random().nextLong(), now));
         tick();
+    }
+
+    /** From now on it takes part in failover without an orchestrator; or it does not, like an agent of an earlier release. */
+    void mayDecide(boolean on) {
+        decider.ifPresent(running -> running.etcd().forget());
+        decider = Optional.empty();
+        if (on) {
+            var life = ++deciderLives;
+            decider = Optional.of(new VirtualDecider(
+                    host,
+                    config,
+                    welcome.processId() * 100 + life,
+                    step -> execute(() -> {
+                        if (decider.isPresent() && life == deciderLives) {
+                            step.run();
+                        }
+                    }),
+                    this::put));
+        }
+    }
+
+    /** Runs {@code restart} when the process ends without having been told to. */
+    void onFailure(Runnable restart) {
+        onFailure = restart;
+    }
+
+    /** The configuration that it has kept for its next start. */
+    AgentConfig keptConfig() {
+        return state.map(AgentState::config).orElse(config);
     }
 
     /** Whether its control socket can be connected to. */
@@ -185,6 +218,8 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     /** Goes on, unless something still holds it; stands still otherwise. */
     void resume() {
         lease.freeze(frozen || host.clock().isStalled());
+        decider.ifPresent(
+                running -> running.etcd().freeze(frozen || host.clock().isStalled()));
         // Inputs first, as they wait in the loop's queue while the other threads find their feet.
         drain();
         for (var left = held.size(); left > 0 && !held.isEmpty(); left--) {
@@ -198,6 +233,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             vanish(why);
             channels.forEach(channel -> channel.peer.hungUp());
             channels.clear();
+            onFailure.run();
         }
     }
 
@@ -208,6 +244,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             wake.unset();
             fence.end();
             lease.forget();
+            mayDecide(false);
             host.postgres().agentEnded();
             host.deadman().hungUp();
             inputs.clear();
@@ -387,7 +424,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             case Action.Call(var id, var call) -> call(id, call, now.config());
             case Action.Save(var id, var pledge) ->
                 host.pledges().write(pledge, this, onDisk -> put(new Input.Saved(id, onDisk)));
-            // Whoever starts an agent brings a configuration along.
+            // It is kept with the state.
             case Action.KeepConfig _ -> {}
             case Action.Send(var channel, var message) -> send(channel, message);
             case Action.HangUp(var channel) ->
@@ -400,7 +437,10 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                 due = Optional.of(new Due(leader));
                 publish(now.config());
             }
-            case Action.Exit() -> kill("retired");
+            case Action.Exit() -> {
+                onFailure(() -> {});
+                kill("retired");
+            }
         }
     }
 
@@ -460,6 +500,8 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             appeal = report.appeal();
             appeal.ifPresent(said -> host.history().note(new Happening.AppealTold(host.instance(), said)));
         }
+        decider.ifPresent(running -> running.reported(
+                new OwnView(keptConfig(), state.orElseThrow().pledge().assignment(), report)));
         var message = new FromAgent.Reported(report);
         for (var i = 0; i < channels.size(); i++) {
             if (channels.get(i).orchestrator.isPresent()) {

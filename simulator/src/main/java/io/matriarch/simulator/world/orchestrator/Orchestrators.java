@@ -174,6 +174,17 @@ public final class Orchestrators {
         eldestHost().ifPresent(number -> die(number, "crashed"));
     }
 
+    /** Every process dies. */
+    public void crashAll() {
+        List.copyOf(up).forEach(number -> die(number, "crashed"));
+    }
+
+    /** Whoever is down starts again, and one hosts the cluster at once. */
+    public void restartAll() {
+        back();
+        takeOver();
+    }
+
     /** The process dies that persists the next event: it is in the journal, and nothing is done about it. */
     public void crashAfterNextPersist() {
         database.afterNextCommit(client -> hosting.keySet().stream()
@@ -293,7 +304,9 @@ public final class Orchestrators {
 
     private static String sentence(CommandAnswer answer) {
         return switch (answer) {
-            case CommandAnswer.Accepted accepted -> "accepted, event " + accepted.sequence();
+            case CommandAnswer.Accepted accepted ->
+                "accepted, event " + accepted.sequence()
+                        + accepted.warning().map("; %s"::formatted).orElse("");
             case CommandAnswer.Refused refused -> refused.refusal().sentence();
         };
     }

@@ -1,0 +1,133 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.decider.DeciderHost;
+import io.matriarch.agent.decider.DeciderLoop;
+import io.matriarch.agent.decider.OwnView;
+import io.matriarch.cluster.SteadyClock;
+import io.matriarch.lease.EtcdCaller;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.runtime.RandomIds;
+import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link DeciderLoop} on a thread of its own, so that deciding never delays the renewal of the leader lease. */
+final class DeciderThread implements DeciderHost, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeciderThread.class);
+
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("decider").factory());
+    private final IdGenerator ids = new RandomIds();
+    private final AgentConfig config;
+    private final EtcdCaller etcd;
+    private final Ticker ticker;
+    private final InstantSource clock;
+    private final Consumer<Input> inputs;
+    /** Touched on {@link #thread} only. */
+    private Optional<DeciderLoop> loop = Optional.empty();
+
+    DeciderThread(AgentConfig config, EtcdCaller etcd, Ticker ticker, InstantSource clock, Consumer<Input> inputs) {
+        this.config = config;
+        this.etcd = etcd;
+        this.ticker = ticker;
+        this.clock = new SteadyClock(clock, ticker);
+        this.inputs = inputs;
+    }
+
+    void reported(OwnView own) {
+        execute(() -> {
+            if (loop.isEmpty()) {
+                loop = Optional.of(new DeciderLoop(this, config, ticker.nanos() ^ clock.millis()));
+            }
+            loop.get().reported(own);
+        });
+    }
+
+    @Override
+    public Ticker ticker() {
+        return ticker;
+    }
+
+    @Override
+    public InstantSource clock() {
+        return clock;
+    }
+
+    @Override
+    public IdGenerator ids() {
+        return ids;
+    }
+
+    @Override
+    public EtcdCaller etcd() {
+        return etcd;
+    }
+
+    @Override
+    public void execute(Runnable step) {
+        after(Duration.ZERO, step);
+    }
+
+    @Override
+    public void after(Duration delay, Runnable step) {
+        try {
+            var unused = thread.schedule(() -> run(step), delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("the agent exits; a step of the decider is dropped");
+        }
+    }
+
+    /** After a bug the next report starts a new loop; the agent and PostgreSQL go on. */
+    private void run(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException bug) {
+            LOG.error("internal error while deciding without an orchestrator", bug);
+            end();
+        }
+    }
+
+    private void end() {
+        var ended = loop;
+        loop = Optional.empty();
+        ended.ifPresent(DeciderLoop::close);
+    }
+
+    @Override
+    public void input(Input input) {
+        inputs.accept(input);
+    }
+
+    @Override
+    public void acquired(String why) {
+        LOG.warn("no orchestrator holds the decider key, and {}: this agent decides", why);
+    }
+
+    @Override
+    public void ended(String why) {
+        LOG.info("this agent no longer holds the decider key: {}", why);
+    }
+
+    @Override
+    public void decided(List<ClusterEvent> events) {
+        events.forEach(event -> LOG.info("decided: {}", event));
+    }
+
+    @Override
+    public void close() {
+        execute(this::end);
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,250 @@
+package io.matriarch.agent.decider;
+
+import io.matriarch.agent.Input;
+import io.matriarch.failover.Timings;
+import io.matriarch.lease.DeciderKeys;
+import io.matriarch.lease.DeciderProtocol;
+import io.matriarch.lease.DeciderView;
+import io.matriarch.lease.EtcdCaller;
+import io.matriarch.lease.LeaderKeys;
+import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.WatchRule;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Watches the decider key. While an orchestrator holds it, nothing else happens. While an agent holds it, this one reports and takes
+ * assignments through etcd ({@link MemberLink}). While nobody holds it, this agent acquires it as soon as it sees a reason ({@link Term}).
+ * Call it only from {@link DeciderHost#execute}.
+ */
+public final class DeciderLoop {
+
+    /** How long one call to etcd may take. */
+    static final Duration PATIENCE = WatchRule.PATIENCE;
+
+    /** Beside the watch, which can miss a change. */
+    private static final Duration POLL_WHILE_ORCHESTRATED = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration POLL_WHILE_DECIDING = Duration.ofMillis(250);
+
+    private final DeciderHost host;
+    private final InstanceId self;
+    private final DeciderKeys keys;
+    private final MemberLink link;
+    private final EtcdCaller.Watch watch;
+
+    private DeciderProtocol protocol;
+    private Optional<OwnView> own = Optional.empty();
+    private Optional<Term> term = Optional.empty();
+    /** A lease with which this agent has tried to acquire the key, and why. */
+    private Optional<Claim> claim = Optional.empty();
+
+    private boolean orchestrated = true;
+    private boolean available;
+    private boolean calling;
+    private boolean nudged;
+    private boolean closed;
+    private long waits;
+
+    private record Claim(long leaseId, long grantedAt, String why) {}
+
+    /** @param process differs for each start of the agent */
+    public DeciderLoop(DeciderHost host, AgentConfig config, long process) {
+        this.host = host;
+        self = config.instance();
+        keys = new DeciderKeys(LeaderKeys.of(config.settings().namespace(), self.cluster()));
+        protocol = new DeciderProtocol(
+                keys, config.members().stream().map(Member::instance).sorted().toList());
+        link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
+        watch = host.etcd().watch(List.of(keys.decider(), keys.orders()), () -> host.execute(this::nudge));
+    }
+
+    /** The agent has a new report. The first one starts the loop. */
+    public void reported(OwnView next) {
+        var isNews =
+                own.filter(last -> next.report().saysTheSameAs(last.report())).isEmpty();
+        var isFirst = own.isEmpty();
+        own = Optional.of(next);
+        link.reported(next);
+        if (isFirst || (isNews && !orchestrated)) {
+            nudge();
+        }
+    }
+
+    /** Gives the key up, if it is held. */
+    public void close() {
+        closed = true;
+        setAvailable(false);
+        endTerm("the agent exits");
+        watch.close();
+    }
+
+    private void nudge() {
+        if (closed || own.isEmpty()) {
+            return;
+        }
+        if (calling) {
+            nudged = true;
+        } else if (orchestrated) {
+            call(protocol.isOrchestrated(), this::onHolder);
+        } else {
+            look(protocol.read());
+        }
+    }
+
+    private void onHolder(Optional<Boolean> isOrchestrated) {
+        orchestrated = isOrchestrated.orElse(true);
+        if (orchestrated) {
+            waitFor(POLL_WHILE_ORCHESTRATED);
+        } else {
+            look(protocol.read());
+        }
+    }
+
+    private void look(LeaseStep<Optional<DeciderView>> step) {
+        var sentAt = host.ticker().nanos();
+        call(step, view -> {
+            setAvailable(available && view.isPresent());
+            // This process may have been paused, and then the reports in the answer are old.
+            var isLate = host.ticker().nanos() - sentAt > PATIENCE.toNanos() * 3 / 2;
+            view.filter(_ -> !isLate)
+                    .ifPresentOrElse(
+                            seen -> onView(seen, sentAt),
+                            () -> waitFor(POLL_WHILE_DECIDING.multipliedBy(term.isPresent() ? 1 : 4)));
+        });
+    }
+
+    private void onView(DeciderView view, long sentAt) {
+        var me = own.orElseThrow();
+        orchestrated = view.holder().isPresent() && view.agent().isEmpty();
+        link.seen(view, me);
+        setAvailable(!orchestrated
+                && view.state()
+                        .filter(state -> me.mayDecideOn(state, view.leader()))
+                        .isPresent());
+        var members = view.state()
+                .map(state -> List.copyOf(state.instances().keySet()))
+                .orElse(protocol.members());
+        if (!members.equals(protocol.members())) {
+            protocol = new DeciderProtocol(keys, members);
+            look(protocol.read());
+            return;
+        }
+        claim.filter(tried -> view.isHeldWith(tried.leaseId())).ifPresent(this::beginTerm);
+        if (term.isPresent()) {
+            decide(term.get(), view, sentAt);
+            return;
+        }
+        view.state()
+                .filter(state -> view.holder().isEmpty() && me.mayDecideOn(state, view.leader()))
+                .flatMap(state -> me.need(state, view))
+                .ifPresentOrElse(
+                        why -> acquire(view, why), () -> waitFor(orchestrated ? POLL_WHILE_ORCHESTRATED : POLL));
+    }
+
+    /** With the channel open, a crashed primary waits for a decision before it restarts in place, as it does for an orchestrator. */
+    private void setAvailable(boolean now) {
+        if (now != available) {
+            available = now;
+            host.input(
+                    now
+                            ? new Input.ChannelOpened(Input.DECIDER_CHANNEL)
+                            : new Input.ChannelClosed(Input.DECIDER_CHANNEL));
+        }
+    }
+
+    private void acquire(DeciderView view, String why) {
+        var sentAt = host.ticker().nanos();
+        var ttl = Timings.of(view.state().orElseThrow().settings()).deciderTtl();
+        call(
+                DeciderProtocol.grant(ttl),
+                granted -> granted.ifPresentOrElse(
+                        leaseId -> {
+                            claim = Optional.of(new Claim(leaseId, sentAt, why));
+                            look(protocol.acquire(
+                                    view, leaseId, self, host.clock().instant()));
+                        },
+                        () -> waitFor(POLL)));
+    }
+
+    private void beginTerm(Claim won) {
+        claim = Optional.empty();
+        var watched = new ArrayList<>(List.of(
+                keys.cluster().leader(), keys.cluster().epoch(), keys.cluster().standbys()));
+        protocol.members().forEach(member -> watched.add(keys.report(member)));
+        host.acquired(won.why());
+        term = Optional.of(new Term(
+                host,
+                self,
+                won.leaseId(),
+                won.grantedAt(),
+                host.etcd().watch(watched, () -> host.execute(this::nudge))));
+    }
+
+    private void decide(Term held, DeciderView view, long sentAt) {
+        if (isLost(held, view)) {
+            endTerm(orchestrated ? "an orchestrator has taken it back" : "its lease has expired");
+            nudge();
+        } else if (view.state()
+                .filter(state -> own.orElseThrow().mayDecideOn(state, view.leader()))
+                .isEmpty()) {
+            endTerm("the cluster state in etcd is outdated");
+            waitFor(POLL);
+        } else if (held.isSettled(view)) {
+            endTerm("nothing is left to decide");
+            waitFor(POLL);
+        } else {
+            held.next(protocol, view, sentAt).ifPresentOrElse(this::look, () -> waitFor(POLL_WHILE_DECIDING));
+        }
+    }
+
+    private static boolean isLost(Term held, DeciderView view) {
+        return !view.isHeldWith(held.leaseId());
+    }
+
+    private void endTerm(String why) {
+        term.ifPresent(held -> {
+            held.end();
+            host.ended(why);
+        });
+        term = Optional.empty();
+    }
+
+    private <T> void call(LeaseStep<Optional<T>> step, Consumer<Optional<T>> then) {
+        calling = true;
+        nudged = false;
+        waits++;
+        host.etcd()
+                .call(
+                        step,
+                        PATIENCE,
+                        result -> host.execute(() -> {
+                            calling = false;
+                            if (!closed) {
+                                result.ifPresent(_ -> watch.keepOpen());
+                                then.accept(result);
+                            }
+                        }));
+    }
+
+    /** Until the next poll, or the next change. */
+    private void waitFor(Duration time) {
+        if (nudged) {
+            nudge();
+            return;
+        }
+        var wait = ++waits;
+        host.after(time, () -> {
+            if (wait == waits) {
+                nudge();
+            }
+        });
+    }
+}

@@ -1,0 +1,104 @@
+package io.matriarch.agent.decider;
+
+import io.matriarch.lease.DeciderProtocol;
+import io.matriarch.lease.DeciderView;
+import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.protocol.agent.AgentOrders;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.MemberReport;
+import io.matriarch.protocol.agent.ToAgent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** This agent's channel to the agent that holds the decider key, which may be itself: reports go into etcd, assignments come out of it. */
+final class MemberLink {
+
+    /** An agent ignores an assignment that it cannot accept yet, so assignments are repeated. */
+    private static final Duration REPEAT = Duration.ofSeconds(5);
+
+    private final DeciderHost host;
+    private final DeciderProtocol protocol;
+    private final long process;
+
+    /** The decider key, while an agent holds it and this one takes part. */
+    private Optional<Stored> decider = Optional.empty();
+
+    private Optional<AgentReport> unsent = Optional.empty();
+    private List<ToAgent> delivered = List.of();
+    private long deliveredAt;
+    private long reportsRequested;
+    private long reportRevision;
+    private boolean needsDecider;
+    private boolean sending;
+
+    MemberLink(DeciderHost host, DeciderProtocol protocol, long process) {
+        this.host = host;
+        this.protocol = protocol;
+        this.process = process;
+    }
+
+    void seen(DeciderView view, OwnView own) {
+        var state = view.state().filter(own::takesPartIn);
+        var next = view.agent().filter(_ -> state.isPresent());
+        if (!next.equals(decider)) {
+            decider = next;
+            delivered = List.of();
+            reportsRequested = -1;
+        }
+        if (decider.isEmpty()) {
+            return;
+        }
+        var self = own.config().instance();
+        needsDecider = own.need(state.orElseThrow(), view).isPresent();
+        if (!sending && view.members().containsKey(self)) {
+            reportRevision = Math.max(
+                    reportsRequested < 0 ? 0 : reportRevision,
+                    Objects.requireNonNull(view.members().get(self)).report().revision());
+        }
+        // The orders of an earlier decider last until its lease ends.
+        var orders = view.orders()
+                .content()
+                .filter(_ -> view.orders().revision() > decider.orElseThrow().modRevision())
+                .orElse(AgentOrders.NONE);
+        deliver(orders.messagesFor(self));
+        if (orders.reportsRequested() != reportsRequested) {
+            reportsRequested = orders.reportsRequested();
+            host.deliver(new ToAgent.RequestReport());
+        }
+    }
+
+    private void deliver(List<ToAgent> messages) {
+        var now = host.ticker().nanos();
+        if (!messages.equals(delivered) || now - deliveredAt >= REPEAT.toNanos()) {
+            delivered = messages;
+            deliveredAt = now;
+            messages.forEach(host::deliver);
+        }
+    }
+
+    void reported(OwnView own) {
+        unsent = Optional.of(own.report()).filter(_ -> decider.isPresent());
+        send();
+    }
+
+    /** One write at a time, and always of the newest report. One that fails is not repeated: the next report is fresher. */
+    private void send() {
+        if (sending || unsent.isEmpty() || decider.isEmpty()) {
+            return;
+        }
+        var report = new MemberReport(process, needsDecider, unsent.get());
+        unsent = Optional.empty();
+        sending = true;
+        host.etcd()
+                .call(
+                        protocol.report(decider.get(), reportRevision, report),
+                        DeciderLoop.PATIENCE,
+                        outcome -> host.execute(() -> {
+                            sending = false;
+                            outcome.ifPresent(reported -> reportRevision = reported.revision());
+                            send();
+                        }));
+    }
+}

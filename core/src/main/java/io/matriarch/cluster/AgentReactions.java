@@ -1,0 +1,76 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentOrders;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceTask;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The part of {@link ClusterReactions} and {@link Assignments} that an agent carries out when it holds the decider key: failover and rejoin. */
+public final class AgentReactions {
+
+    private AgentReactions() {}
+
+    /** Whether agents may decide on {@code state} at all. A bootstrap, a restore and a removal are left to an orchestrator. */
+    public static boolean mayDecideOn(ClusterState state) {
+        return state.lifecycle() == Lifecycle.MANAGED
+                && state.leader().isPresent()
+                && !state.isOutdated()
+                && state.change()
+                        .filter(change -> change instanceof LeadershipChange.Failover failover
+                                && failover.restored().isPresent())
+                        .isEmpty();
+    }
+
+    /** The next step, by the policy of the orchestrator. */
+    public static Reaction react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        return mayDecideOn(state) ? ClusterReactions.failoverAndRejoin(state, seen, now, ids) : Reaction.none();
+    }
+
+    /** Whether an agent records the end of this task. It starts none but the restart of a crashed leader. */
+    static boolean supervises(InstanceTask task) {
+        return !task.kind().removes() && task.kind() != TaskKind.RESTORE;
+    }
+
+    /** {@code seen} after a report that arrived through etcd. */
+    public static Observations reported(ClusterState state, Observations seen, AgentReport report, Instant now) {
+        return Reports.add(state, seen, report.instance(), report, now);
+    }
+
+    /**
+     * What the members are told now.
+     *
+     * @param before what this decider told them last: it stands for a member that must not be told yet
+     * @param requestReports whether the policy waits for fresh reports
+     */
+    public static AgentOrders orders(
+            ClusterState state, Observations seen, AgentOrders before, boolean requestReports, Instant now) {
+        var assignments = new TreeMap<>(before.assignments());
+        var tasks = new TreeMap<InstanceId, ToAgent.Perform>();
+        if (ChangeProgress.mayBeTold(state, seen, now)) {
+            for (var instance : state.instances().values()) {
+                var id = instance.id();
+                if (!ChangeProgress.isToBeHeardFirst(state, seen, id, now)) {
+                    var last = Optional.ofNullable(assignments.get(id));
+                    Assignments.of(state, id)
+                            .ifPresent(wanted ->
+                                    assignments.put(id, Relays.asSoonAsTheyFollow(state, wanted, last, seen)));
+                    Directives.work(state, seen, instance)
+                            .filter(task ->
+                                    task.work() == ToAgent.Work.RESTART || task.work() == ToAgent.Work.CHECKPOINT)
+                            .ifPresent(task -> tasks.put(id, task));
+                }
+            }
+        }
+        return new AgentOrders(assignments, tasks, before.reportsRequested() + (requestReports ? 1 : 0));
+    }
+}

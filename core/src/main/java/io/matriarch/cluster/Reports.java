@@ -1,0 +1,41 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Instant;
+import java.util.ArrayList;
+
+/** How a report of an agent changes what a decider knows. */
+final class Reports {
+
+    private Reports() {}
+
+    static Observations add(ClusterState state, Observations seen, InstanceId id, AgentReport report, Instant now) {
+        return state.isLedBy(id)
+                ? withStreaming(state, seen.with(id, node -> node.reported(report, now)), now)
+                : seen.with(id, node -> standby(state, seen, id, node.reported(report, now), now));
+    }
+
+    private static NodeView standby(
+            ClusterState state, Observations seen, InstanceId id, NodeView standby, Instant now) {
+        return state.leader()
+                        .filter(leader -> Streaming.isConfirmed(state, seen.node(leader.instance()), id, standby))
+                        .isPresent()
+                ? standby.streaming(now)
+                : standby;
+    }
+
+    /** A report of the leader can confirm any standby, so all are looked at. */
+    private static Observations withStreaming(ClusterState state, Observations seen, Instant now) {
+        var streaming = new ArrayList<InstanceId>();
+        for (var id : state.instances().keySet()) {
+            if (Streaming.isConfirmed(state, seen, id)) {
+                streaming.add(id);
+            }
+        }
+        return seen.with(streaming, node -> node.streaming(now));
+    }
+}

@@ -1,0 +1,31 @@
+package io.matriarch.lease;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Carries out the steps of a protocol in etcd without blocking its caller. */
+public interface EtcdCaller {
+
+    /** Returns at once; {@code done} is called exactly once, from any thread, within about {@code patience}. */
+    <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done);
+
+    /** Calls {@code changed}, from any thread, soon after one of the keys changes. A change can be missed, so poll as well. */
+    Watch watch(List<String> keys, Runnable changed);
+
+    /** A stream of changes. */
+    interface Watch extends AutoCloseable {
+        /** Opens the stream if there is none or it has failed. To be called after each poll that etcd has answered. */
+        void keepOpen();
+
+        @Override
+        void close();
+    }
+
+    /** The callers of an orchestrator, whose clusters may use different etcds. */
+    @FunctionalInterface
+    interface Source {
+        /** @param declaredEndpoints as in {@link LeaderWatch#watch} */
+        EtcdCaller of(List<String> declaredEndpoints);
+    }
+}

@@ -1,0 +1,79 @@
+package io.matriarch.lease;
+
+import io.grpc.StatusRuntimeException;
+import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** {@link EtcdCaller} on a real etcd: each call runs on a virtual thread of its own. */
+final class GrpcEtcdCaller implements EtcdCaller {
+
+    private final EtcdChannels channels;
+    private final Ticker ticker;
+    private Optional<KeepAliveStream> keepAlives = Optional.empty();
+
+    GrpcEtcdCaller(EtcdChannels channels, Ticker ticker) {
+        this.channels = channels;
+        this.ticker = ticker;
+    }
+
+    @Override
+    public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
+        var budget = Budget.of(ticker, patience);
+        Thread.ofVirtual().name("etcd").start(() -> done.accept(result(step, budget)));
+    }
+
+    /** A keepalive that reads nothing goes over the shared stream, and as a call of its own if that fails. */
+    private <R> R result(LeaseStep<R> step, Budget budget) {
+        if (step instanceof LeaseStep.KeepAlive<R>(var leaseId, var read, var then)
+                && read.then().isEmpty()) {
+            var remaining = stream()
+                    .flatMap(open -> open.keepAlive(leaseId, budget.remaining().dividedBy(2)));
+            if (remaining.isPresent()) {
+                var beat = new LeaseStep.Beat(remaining.get(), new EtcdTransaction.Answer(true, List.of(), 0));
+                return channels.result(then.apply(new EtcdReply.Answer<>(beat)), budget);
+            }
+        }
+        return channels.result(step, budget);
+    }
+
+    private synchronized Optional<KeepAliveStream> stream() {
+        if (keepAlives.filter(open -> !open.hasEnded()).isEmpty()) {
+            try {
+                keepAlives = Optional.of(KeepAliveStream.open(channels.preferred()));
+            } catch (StatusRuntimeException unreachable) {
+                keepAlives = Optional.empty();
+            }
+        }
+        return keepAlives;
+    }
+
+    @Override
+    public Watch watch(List<String> keys, Runnable changed) {
+        return new Watch() {
+            private Optional<KeyStream> stream = Optional.empty();
+            private long questionedNanos;
+
+            @Override
+            public void keepOpen() {
+                var now = ticker.nanos();
+                if (stream.isPresent() && now - questionedNanos < WatchRule.POLL.toNanos()) {
+                    return;
+                }
+                questionedNanos = now;
+                if (stream.filter(open -> !open.hasEnded() && open.question()).isEmpty()) {
+                    close();
+                    stream = Optional.of(KeyStream.open(channels.preferred(), keys, _ -> changed.run()));
+                }
+            }
+
+            @Override
+            public void close() {
+                stream.ifPresent(KeyStream::cancel);
+                stream = Optional.empty();
+            }
+        };
+    }
+}

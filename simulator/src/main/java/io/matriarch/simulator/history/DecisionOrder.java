@@ -1,0 +1,35 @@
+package io.matriarch.simulator.history;
+
+import io.matriarch.protocol.event.AgentDecisionsImported;
+
+/**
+ * Shows a listener each event once, when it became durable: one of an agent when etcd committed it, and not again when an orchestrator copies
+ * it into the journal.
+ */
+public final class DecisionOrder implements History.Listener {
+
+    private final History.Listener listener;
+    private int copies;
+
+    public DecisionOrder(History.Listener listener) {
+        this.listener = listener;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof Happening.EventPersisted persisted) {
+            if (copies > 0) {
+                copies--;
+                return;
+            }
+            copies = persisted.event() instanceof AgentDecisionsImported imported ? imported.events() : 0;
+        }
+        listener.on(atNanos, happening);
+        if (happening instanceof Happening.AgentDecided(var _, var entry)) {
+            var writer = Happening.AgentDecided.nameOf(entry.decider());
+            entry.events()
+                    .forEach(event ->
+                            listener.on(atNanos, new Happening.EventPersisted(Happening.AGENTS, 0, writer, event)));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.matriarch.simulator.invariant;
+
+import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.simulator.history.Happening;
+
+/**
+ * Notices when journal and decision log have both gone on from the same stored state: an orchestrator without etcd records what it sees while
+ * agents decide. From then on the events of the two are no single sequence, although only one of them was acted on.
+ */
+final class Forks {
+
+    private long journal;
+    private long agreed;
+    private int unimported;
+    private int copies;
+    private boolean forked;
+    private boolean byAgent;
+
+    /** Takes notice of the history as it is written, before any checker. */
+    void on(Happening happening) {
+        switch (happening) {
+            case Happening.StateStored stored -> agreed = stored.sequence();
+            case Happening.AgentDecided(var _, var entry) -> {
+                byAgent = true;
+                unimported += entry.events().size();
+                forked |= unimported > 0 && journal > agreed;
+            }
+            case Happening.EventPersisted persisted -> {
+                byAgent = false;
+                journal = persisted.sequenceNumber();
+                onPersisted(persisted.event());
+            }
+            default -> {}
+        }
+    }
+
+    private void onPersisted(ClusterEvent event) {
+        if (copies > 0) {
+            copies--;
+            unimported--;
+            agreed++;
+        } else if (event instanceof AgentDecisionsImported imported) {
+            copies = imported.events();
+            agreed++;
+        } else {
+            forked |= unimported > 0;
+        }
+    }
+
+    /** Whether the last event was decided by an agent. */
+    boolean isByAgent() {
+        return byAgent;
+    }
+
+    boolean hasForked() {
+        return forked;
+    }
+}

@@ -1,0 +1,21 @@
+package io.matriarch.simulator.mutant;
+
+import io.matriarch.lease.EtcdTransaction.Condition;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@link DeciderMutants} plant. */
+public final class DeciderHooks {
+
+    private DeciderHooks() {}
+
+    /** A transaction that compares nothing. */
+    public static List<Condition> none(List<Condition> conditions) {
+        return new ArrayList<>();
+    }
+
+    /** A transaction that does not compare the end of the decision log. */
+    public static List<Condition> withoutTheLog(List<Condition> conditions) {
+        return new ArrayList<>(conditions.subList(0, conditions.size() - 1));
+    }
+}

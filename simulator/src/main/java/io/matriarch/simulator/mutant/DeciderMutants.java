@@ -1,0 +1,104 @@
+package io.matriarch.simulator.mutant;
+
+import static io.matriarch.simulator.mutant.Constants.EMPTY;
+import static io.matriarch.simulator.mutant.Constants.FALSE;
+import static io.matriarch.simulator.mutant.Constants.NONE;
+import static io.matriarch.simulator.mutant.Constants.NOTHING;
+import static io.matriarch.simulator.mutant.Constants.TRUE;
+import static io.matriarch.simulator.mutant.Exposure.drawn;
+import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
+import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutant.Mutation.mapResult;
+
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.invariant.Invariant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs in the hand-over of the decider key between orchestrators and agents. */
+final class DeciderMutants {
+
+    private static final int MOST_SEEDS = 60;
+    private static final String HOOKS = "simulator.mutant.DeciderHooks#";
+
+    private DeciderMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.concat(ofAgents().stream(), ofOrchestrators().stream()).toList();
+    }
+
+    private static List<Mutant> ofAgents() {
+        return List.of(
+                mutant(
+                        "decider-key-not-compared",
+                        "an agent acquires the decider key and logs decisions without comparing anything in etcd",
+                        primaryLost(new Fault.OrchestratorsDown()),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        mapResult("lease.DeciderProtocol#unchanged", HOOKS + "none")),
+                mutant(
+                        "decides-after-its-lease",
+                        "an agent goes on deciding after it has lost the decider key",
+                        primaryLost(new Fault.OrchestratorsDown())
+                                .and(12, 13, 8, new Fault.AgentFrozen(Target.DECIDER)),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        alwaysReturn("agent.decider.DeciderLoop#isLost", FALSE)),
+                mutant(
+                        "decision-logged-twice",
+                        "a request that reaches etcd twice is applied twice, because the end of the decision log is not compared",
+                        primaryLost(new Fault.OrchestratorsDown()).and(3, 3, 40, new Fault.EtcdAmbiguous(0.3)),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        mapResult("lease.DeciderProtocol#unchanged", HOOKS + "withoutTheLog")),
+                mutant(
+                        "no-agent-takes-over",
+                        "no agent acquires the free decider key",
+                        primaryLost(new Fault.OrchestratorsDown()),
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        alwaysReturn("cluster.DeciderNeed#of", EMPTY)));
+    }
+
+    private static List<Mutant> ofOrchestrators() {
+        return List.of(
+                mutant(
+                        "epoch-not-reserved",
+                        "an orchestrator acts on a leader change before etcd has stored it",
+                        inQuorumMode(strike(1, 1, 40, new Fault.OrchestratorsCutFromEtcd())
+                                .and(1.1, 1.5, 0, new Fault.PostmasterKilled(Target.LEADER))),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        alwaysReturn("cluster.DeciderKey#isReserved", TRUE)),
+                mutant(
+                        "log-deleted-unimported",
+                        "a returning orchestrator takes the decider key without importing the agents' decisions",
+                        primaryLost(new Fault.OrchestratorsDown()),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        alwaysReturn("cluster.DeciderKey#unimported", NONE)),
+                mutant(
+                        "decisions-imported-twice",
+                        "an orchestrator forgets which of the agents' decisions it has imported",
+                        primaryLost(new Fault.OrchestratorsDown()),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        alwaysReturn("cluster.DecisionImport#imported", NONE)),
+                mutant(
+                        "key-kept-without-hosts",
+                        "an orchestrator that reaches no host keeps the decider key",
+                        primaryLost(new Fault.OrchestratorsCutFromHosts()),
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        alwaysReturn("cluster.DeciderKey#isWanted", TRUE)),
+                mutant(
+                        "own-change-not-aborted",
+                        "a leader change that lost its transaction in etcd is never aborted in the journal",
+                        drawn("quorum-hand-over"),
+                        Invariant.NO_OPERATION_STUCK,
+                        alwaysReturn("cluster.DecisionImport#abandonOwnChange", NOTHING)));
+    }
+
+    private static Exposure.Scripted primaryLost(Fault orchestrators) {
+        return strike(1, 1, 44, orchestrators).and(2, 4, 40, new Fault.HostCrashed(Target.LEADER));
+    }
+
+    private static Mutant mutant(
+            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, Family.PROTOCOL, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+    }
+}
