@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.InstallationFailure;
+import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.Net;
 import io.matriarch.testing.JournalServers;
 import io.matriarch.testing.TestOrchestrator;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +33,72 @@ final class JournalFailoverSystemIT {
     void theyReconnectToThePromotedStandbyAndLoseNoAcknowledgedCommand() throws Exception {
         try (var rig = new OrchestratorsLab(NET)) {
             losePrimary(rig, UnmanagedJournal.start(NET, rig.workplace.root().resolve("journal"), DATABASE));
+        }
+    }
+
+    /** No orchestrator can record anything until the agents have replaced that primary. */
+    @Test
+    void theJournalMayLiveInTheClusterThatTheyManage() throws Exception {
+        try (var rig = new OrchestratorsLab(NET)) {
+            var journal = new ManagedJournal(rig);
+            rig.moveJournalTo(journal, DATABASE);
+            rig.configure(2, journal, DATABASE, "");
+            rig.startAll();
+            rig.awaitHealthyCluster();
+            var api = rig.nodes().getFirst().api();
+            var acknowledged = List.of(
+                    api.pause().events().getFirst().toString(),
+                    api.resume().events().getFirst().toString());
+            rig.await(
+                    "etcd has the resumed cluster",
+                    () -> rig.lab.etcd().holder("/pg/pg-live/decider/base").contains("\"paused\":false"));
+            var lost = rig.primary();
+
+            var began = rig.time.ticker().nanos();
+            journal.losePrimary();
+            var gap = Duration.ofNanos(rig.time.ticker().nanos() - began);
+            System.out.printf("without writes after the loss of the journal's primary: %s%n", gap);
+            assertThat(gap).isLessThan(rig.lab.settings().rto());
+            lost.cut(false);
+            lost.boot();
+            rig.awaitHealthyCluster();
+
+            var events = rig.matriarch(rig.nodes(), "events", CLUSTER, "--output", "json")
+                    .out();
+            assertThat(events.lines()).containsAll(acknowledged);
+            assertThat(events).contains("agent-decisions-imported").containsOnlyOnce("\"failover-completed\"");
+
+            var before = rig.primary();
+            var switchover = rig.matriarch(rig.nodes(), "switchover", CLUSTER);
+            assertThat(switchover.exitCode()).as(switchover.toString()).isZero();
+            rig.awaitHealthyCluster();
+            assertThat(rig.primary()).isNotEqualTo(before);
+            assertThat(rig.nodes())
+                    .allMatch(node -> node.isRunning() && node.api().verify().holds());
+        }
+    }
+
+    private record ManagedJournal(OrchestratorsLab rig) implements JournalServers {
+        @Override
+        public String url(String database) {
+            var hosts = rig.lab.hosts().stream().map(LabHost::address).collect(Collectors.joining(","));
+            return "jdbc:postgresql://%s/%s?targetServerType=primary".formatted(hosts, database);
+        }
+
+        @Override
+        public String login() {
+            return rig.lab.login();
+        }
+
+        @Override
+        public void losePrimary() throws InterruptedException {
+            var primary = rig.primary();
+            primary.cut(true);
+            primary.crash();
+            var others = rig.lab.hosts().stream()
+                    .filter(host -> !host.equals(primary))
+                    .toList();
+            rig.await("a new primary", () -> rig.acceptsWrites(others));
         }
     }
 

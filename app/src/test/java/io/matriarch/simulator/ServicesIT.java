@@ -32,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +69,6 @@ final class ServicesIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int KNOCK_MILLIS = 100;
 
-    private static final String RULES = "sudoers.d/matriarch";
     private static final Path FILES =
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid());
     private static final Pattern AGENT = Pattern.compile("\"(\\S+)\" # agent");
@@ -80,10 +78,11 @@ final class ServicesIT {
             .connectTimeout(Duration.ofMillis(KNOCK_MILLIS))
             .build();
     private final Path patroni;
+    private final AddressSudoRules sudoRules;
     private final Lab lab;
 
     ServicesIT(@TempDir Path directory) throws Exception {
-        letAgentsMoveAddresses();
+        sudoRules = new AddressSudoRules(NET, NODES);
         lab = Lab.build(NET, ClusterSettings.defaults(), NODES, time, _ -> {});
         patroni = Files.writeString(
                 directory.resolve("patronictl.yml"),
@@ -119,31 +118,11 @@ final class ServicesIT {
         }
     }
 
-    /** As an administrator does it; on these hosts alone. */
-    private static void letAgentsMoveAddresses() throws IOException {
-        for (var host : settingsOfHosts()) {
-            Files.createDirectories(host.resolve("sudoers.d"));
-            Files.writeString(
-                    host.resolve(RULES), "postgres ALL = NOPASSWD: /usr/bin/ip, /usr/sbin/ip, /usr/bin/arping\n");
-        }
-    }
-
-    /** What is there takes the place of the same in {@code /etc}. */
-    private static List<Path> settingsOfHosts() {
-        return IntStream.rangeClosed(1, NODES)
-                .mapToObj(node -> Path.of("/etc/netns/%s-n%d".formatted(NET.prefix(), node)))
-                .toList();
-    }
-
     @AfterAll
     void stop() throws IOException {
         http.close();
         lab.close();
-        for (var host : settingsOfHosts()) {
-            for (var path : List.of(host.resolve(RULES), host.resolve("sudoers.d"), host)) {
-                Files.delete(path);
-            }
-        }
+        sudoRules.close();
     }
 
     @AfterEach
