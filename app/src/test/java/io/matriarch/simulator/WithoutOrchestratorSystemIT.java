@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The orchestrator is killed together with the primary's host, and the agents go through fault after fault alone. The system property {@code
- * faults} sets how many for each durability mode. Needs root.
+ * The orchestrator is killed together with the primary's host, and the agents go through fault after fault alone. The environment variable {@code
+ * FAULTS} sets how many for each durability mode. Needs root.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class WithoutOrchestratorSystemIT {
@@ -46,7 +46,7 @@ final class WithoutOrchestratorSystemIT {
             Fault.HOST_LOST,
             Fault.CABLE_PULLED);
 
-    private static final int FAULTS = Integer.getInteger("faults", 6);
+    private static final int FAULTS = Integer.parseInt(System.getenv().getOrDefault("FAULTS", "6"));
     private static final int NODES = 3;
     private static final int POSTGRES = 5432;
     private static final int POOLED_PRIMARY = 5433;

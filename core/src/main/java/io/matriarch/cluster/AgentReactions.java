@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -33,7 +34,17 @@ public final class AgentReactions {
 
     /** The next step, by the policy of the orchestrator. */
     public static Reaction react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        return mayDecideOn(state) ? ClusterReactions.failoverAndRejoin(state, seen, now, ids) : Reaction.none();
+        return mayDecideOn(state) && !awaitsDemotedPrimary(state, seen, now)
+                ? ClusterReactions.failoverAndRejoin(state, seen, now, ids)
+                : Reaction.none();
+    }
+
+    /** A new decider sees that the primary has released the leader key before that primary has had time to report. */
+    private static boolean awaitsDemotedPrimary(ClusterState state, Observations seen, Instant now) {
+        return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
+                && seen.node(switchover.from()).report().isEmpty()
+                && now.isBefore(
+                        seen.startedAt().plus(Timings.of(state.settings()).silence()));
     }
 
     /** Whether an agent records the end of this task. It starts none but the restart of a crashed leader. */

@@ -9,10 +9,14 @@ import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.fault.Cue;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.fault.Moment;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Happening;
@@ -22,6 +26,7 @@ import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +89,21 @@ final class WithoutOrchestratorTest {
             run(0, 3, 0, lasting(3, 42, loss), lasting(3, 40, new Fault.HostCrashed(Target.LEADER)));
             assertThat(byAgents).as(loss.word()).anyMatch(FailoverCompleted.class::isInstance);
         }
+    }
+
+    @Test
+    void finishesASwitchoverWhoseJournalEndsWithTheOldPrimary() {
+        var journalLost = new PlannedFault(
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(20),
+                new Fault.OrchestratorsWithoutJournal(),
+                Optional.of(new Cue(Moment.WRITES_ENDED, Duration.ZERO)));
+
+        run(0, 3, 0, journalLost, PlannedFault.at(Duration.ofSeconds(4), new Fault.Switchover()));
+
+        assertThat(byAgents)
+                .anyMatch(SwitchoverCompleted.class::isInstance)
+                .noneMatch(SwitchoverAbandoned.class::isInstance);
     }
 
     @Test
