@@ -7,19 +7,26 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.history.Happening;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +39,8 @@ import java.util.TreeSet;
  *   <li>only the holder of the decider key appends to the decision log, and overwrites no entry;
  *   <li>nobody is told to detach or to lead in an epoch that etcd has not reserved for it, and no epoch is reserved for two candidates;
  *   <li>agents decide nothing but failover and rejoin, and start no failover after a pause is stored;
- *   <li>the journal has each event of the agents once, in order, marked with who decided it, before the log is deleted.
+ *   <li>the journal has each event of the agents once, in order, marked with who decided it, before the log is deleted;
+ *   <li>each leader change that the journal begins also ends there, whoever went on deciding.
  * </ul>
  */
 final class DecisionsReachTheJournal implements Checker {
@@ -43,6 +51,7 @@ final class DecisionsReachTheJournal implements Checker {
     private final ArrayDeque<Decided> unimported = new ArrayDeque<>();
     private final Map<Epoch, InstanceId> candidates = new TreeMap<>();
     private final Set<Epoch> revocations = new TreeSet<>();
+    private final Set<OperationId> unended = new LinkedHashSet<>();
     private Optional<String> holder = Optional.empty();
     private Optional<InstanceId> importing = Optional.empty();
     private Epoch bootstrap = Epoch.NONE;
@@ -137,7 +146,22 @@ final class DecisionsReachTheJournal implements Checker {
         }
     }
 
+    private void followChanges(ClusterEvent event) {
+        switch (event) {
+            case RevocationStarted e -> unended.add(e.operation());
+            case FailoverStarted e -> unended.add(e.operation());
+            case SwitchoverStarted e -> unended.add(e.operation());
+            case RevocationAbandoned e -> unended.remove(e.operation());
+            case FailoverAbandoned e -> unended.remove(e.operation());
+            case FailoverCompleted e -> unended.remove(e.operation());
+            case SwitchoverAbandoned e -> unended.remove(e.operation());
+            case SwitchoverCompleted e -> unended.remove(e.operation());
+            default -> {}
+        }
+    }
+
     private void onPersisted(long atNanos, ClusterEvent event) {
+        followChanges(event);
         if (toImport > 0) {
             toImport--;
             var expected = unimported.poll();
@@ -169,6 +193,8 @@ final class DecisionsReachTheJournal implements Checker {
 
     @Override
     public void end(long atNanos, Truth truth) {
+        unended.forEach(operation -> verdicts.violated(
+                Invariant.NO_OPERATION_STUCK, atNanos, "the journal never ends the leader change " + operation));
         if (!unimported.isEmpty()) {
             violated(
                     atNanos,

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.lease.DeciderView;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,11 @@ import java.util.List;
 public final class DeciderHooks {
 
     private DeciderHooks() {}
+
+    /** Takes anybody's decider key for its own. */
+    public static boolean isHeldAtAll(DeciderView view, long leaseId) {
+        return view.holder().isPresent();
+    }
 
     /** A transaction that compares nothing. */
     public static List<Condition> none(List<Condition> conditions) {

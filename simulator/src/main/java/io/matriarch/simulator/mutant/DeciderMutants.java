@@ -1,15 +1,14 @@
 package io.matriarch.simulator.mutant;
 
 import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.NONE;
 import static io.matriarch.simulator.mutant.Constants.NOTHING;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
 import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
 import static io.matriarch.simulator.mutant.Exposure.strike;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.mapResult;
+import static io.matriarch.simulator.mutant.Mutation.replaceCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -43,7 +42,10 @@ final class DeciderMutants {
                         primaryLost(new Fault.OrchestratorsDown())
                                 .and(12, 13, 8, new Fault.AgentFrozen(Target.DECIDER)),
                         Invariant.REPLAY_IS_LIVE_STATE,
-                        alwaysReturn("agent.decider.DeciderLoop#isLost", FALSE)),
+                        replaceCall(
+                                "agent.decider.DeciderLoop#isLost",
+                                "lease.DeciderView#isHeldWith",
+                                HOOKS + "isHeldAtAll")),
                 mutant(
                         "decision-logged-twice",
                         "a request that reaches etcd twice is applied twice, because the end of the decision log is not compared",
@@ -88,7 +90,8 @@ final class DeciderMutants {
                 mutant(
                         "own-change-not-aborted",
                         "a leader change that lost its transaction in etcd is never aborted in the journal",
-                        drawn("quorum-hand-over"),
+                        inQuorumMode(strike(1, 1, 44, new Fault.OrchestratorsCutFromEtcd())
+                                .and(1, 1.1, 40, new Fault.HostCrashed(Target.LEADER))),
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn("cluster.DecisionImport#abandonOwnChange", NOTHING)));
     }

@@ -3,6 +3,7 @@ package io.matriarch.simulator.mutant;
 import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.NO_ONE;
+import static io.matriarch.simulator.mutant.Constants.TRUE;
 import static io.matriarch.simulator.mutant.Exposure.drawn;
 import static io.matriarch.simulator.mutant.Exposure.kept;
 import static io.matriarch.simulator.mutant.Exposure.strike;
@@ -186,6 +187,8 @@ final class ProtocolMutants {
                                 .and(28, 32, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn(ACTOR + "isBehindItsNews", FALSE),
+                        // The wait for etcd would let those reports through too.
+                        alwaysReturn("cluster.DeciderKey#isReserved", TRUE),
                         alwaysReturn("agent.Orders#isBack", FALSE)),
                 mutant(
                         "gives-way-though-it-is-back",
