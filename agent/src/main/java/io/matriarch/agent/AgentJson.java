@@ -1,13 +1,6 @@
 package io.matriarch.agent;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.matriarch.json.ProtocolJson;
 
 /**
  * The JSON of the control channel and of the agent's files; both ends of the channel use this one. Durations are ISO 8601
@@ -15,26 +8,11 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
  */
 public final class AgentJson {
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .addModule(new Jdk8Module())
-            .addModule(new JavaTimeModule())
-            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .enable(
-                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                    DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
-
     private AgentJson() {}
 
     /** One document on one line, without the line's end. */
     public static String write(Object value) {
-        try {
-            return MAPPER.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize as JSON: " + value.getClass(), e);
-        }
+        return ProtocolJson.write(value);
     }
 
     /**
@@ -44,17 +22,6 @@ public final class AgentJson {
      *     password
      */
     public static <T> T read(String json, Class<T> type) {
-        try {
-            var value = MAPPER.readValue(json, type);
-            if (value == null) {
-                throw new IllegalArgumentException("not a " + type.getSimpleName() + ": null");
-            }
-            return value;
-        } catch (JsonProcessingException e) {
-            var place = e.getLocation() == null
-                    ? ""
-                    : " at column " + e.getLocation().getColumnNr();
-            throw new IllegalArgumentException("not a " + type.getSimpleName() + place);
-        }
+        return ProtocolJson.read(json, type);
     }
 }

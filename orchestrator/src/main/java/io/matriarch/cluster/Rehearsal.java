@@ -1,7 +1,7 @@
 package io.matriarch.cluster;
 
-import io.matriarch.agent.AgentJson;
 import io.matriarch.failover.Observations;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.node.NodeNews;
@@ -127,9 +127,9 @@ public final class Rehearsal {
         now = now.plus(STEP);
         for (var id : instances) {
             Assignments.of(state, id).ifPresent(assignment -> {
-                var order = AgentJson.read(AgentJson.write(new ToAgent.Assign(assignment)), ToAgent.class);
+                var order = ProtocolJson.read(ProtocolJson.write(new ToAgent.Assign(assignment)), ToAgent.class);
                 var answer = new FromAgent.Reported(report(id, ((ToAgent.Assign) order).assignment()));
-                var heard = AgentJson.read(AgentJson.write(answer), FromAgent.class);
+                var heard = ProtocolJson.read(ProtocolJson.write(answer), FromAgent.class);
                 seen = Sightings.add(
                         state, seen, new NodeNews.Reported(id, ((FromAgent.Reported) heard).report()), now);
             });
