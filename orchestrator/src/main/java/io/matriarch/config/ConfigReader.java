@@ -1,5 +1,6 @@
 package io.matriarch.config;
 
+import com.typesafe.config.ConfigFactory;
 import io.matriarch.config.MatriarchConfig.Cluster;
 import io.matriarch.config.MatriarchConfig.Dns;
 import io.matriarch.config.MatriarchConfig.Etcd;
@@ -9,14 +10,17 @@ import io.matriarch.config.MatriarchConfig.Monitoring;
 import io.matriarch.config.MatriarchConfig.Node;
 import io.matriarch.config.MatriarchConfig.Postgres;
 import io.matriarch.config.MatriarchConfig.Ssh;
+import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.tls.TlsSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +36,7 @@ final class ConfigReader {
             "an absolute path on the database hosts, with only letters, digits and . _ -, and without ..";
 
     private static final String CERTIFICATES_RULE = "a PEM file with certificates";
+    private static final String KEY_RULE = "a PEM file with an unencrypted private key";
 
     private final SettingReader settings;
     private final Map<String, String> environment;
@@ -64,7 +69,8 @@ final class ConfigReader {
                         settings.required(
                                 "cluster.etcd-namespace",
                                 "a key prefix that starts with a slash, such as /pg/",
-                                text -> SettingReader.matching(text, "/[\\x21-\\x7E]{0,255}"))));
+                                text -> SettingReader.matching(text, "/[\\x21-\\x7E]{0,255}"))),
+                tls());
         refuseAnOpenApi(config);
         refuseAJournalThatOthersCannotShare(config);
         return config;
@@ -106,7 +112,7 @@ final class ConfigReader {
                 settings.list("etcd.endpoints", "a list of URLs such as http://10.10.10.2:2379", this::endpoint);
         var authorities = settings.optional("etcd.ca-file", CERTIFICATES_RULE, this::certificates);
         var certificate = settings.optional("etcd.certificate-file", CERTIFICATES_RULE, this::certificates);
-        var key = settings.optional("etcd.key-file", "a PEM file with an unencrypted private key", this::privateKey);
+        var key = settings.optional("etcd.key-file", KEY_RULE, this::privateKey);
         var user = settings.optional("etcd.user", "a name", text -> SettingReader.matching(text, ".{1,256}"));
         var password = settings.secret("etcd.password", "text", "(?s).{1,1024}");
         refuseHalf("etcd.certificate-file", "etcd.key-file");
@@ -120,6 +126,23 @@ final class ConfigReader {
                 authorities,
                 certificate.flatMap(own -> key.map(secret -> new Etcd.Identity(own, secret))),
                 user.flatMap(name -> password.map(secret -> new EtcdAccess.Login(name, secret))));
+    }
+
+    private TlsSettings tls() {
+        var certificate = settings.optional("tls.ca-certificate-file", CERTIFICATES_RULE, this::certificates);
+        var key = settings.optional("tls.ca-key-file", KEY_RULE, this::privateKey);
+        refuseHalf("tls.ca-certificate-file", "tls.ca-key-file");
+        return new TlsSettings(
+                certificate.flatMap(own -> key.map(secret -> new TlsSettings.OwnCa(own, secret))),
+                settings.optional("tls.trusted-file", CERTIFICATES_RULE, this::certificates),
+                settings.required("tls.validity", "a duration from 1m to 3650d, such as 90d", this::validity));
+    }
+
+    private Duration validity(String text) {
+        var validity = ConfigFactory.parseMap(Map.of("validity", SettingReader.matching(text, "[0-9]{1,9} ?[smhd]")))
+                .getDuration("validity");
+        Require.that(validity.toMinutes() >= 1 && validity.toDays() <= 3650, "out of range");
+        return validity;
     }
 
     private Path certificates(String text) {

@@ -3,6 +3,7 @@ package io.matriarch.config;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,23 @@ public record MatriarchConfig(
         Postgres postgres,
         Monitoring monitoring,
         Dns dns,
-        Cluster cluster) {
+        Cluster cluster,
+        TlsSettings tls) {
+
+    /** With the built-in CA. */
+    public MatriarchConfig(
+            Path dataDirectory,
+            Http http,
+            Journal journal,
+            Etcd etcd,
+            Ssh ssh,
+            Node node,
+            Postgres postgres,
+            Monitoring monitoring,
+            Dns dns,
+            Cluster cluster) {
+        this(dataDirectory, http, journal, etcd, ssh, node, postgres, monitoring, dns, cluster, TlsSettings.DEFAULTS);
+    }
 
     /** The API. */
     public record Http(Listen listen, Optional<Secret> token) {}

@@ -91,6 +91,8 @@ public final class Orchestrator implements AutoCloseable {
                 Thread.ofVirtual().name("blocking-", 0).factory()));
         var eventLog = new JdbcEventLog(journal.dataSource());
         var secrets = new JdbcSecretStore(journal.dataSource(), SecureChance.system());
+        var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
+        log.info("the CA is valid until {}", authority.notAfter());
         var leaders = keep(new EtcdLeaderWatch(settings.installation().etcd(), Ticker.system()));
         var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system());
         var connector =

@@ -5,6 +5,7 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.ssh.AgentInstallation;
 import io.matriarch.ssh.SshSettings;
+import io.matriarch.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -28,10 +29,37 @@ public record OrchestratorSettings(
         String remoteHost,
         int remotePort,
         List<String> seeds,
-        String etcdNamespace) {
+        String etcdNamespace,
+        TlsSettings tls) {
 
     public OrchestratorSettings {
         seeds = List.copyOf(seeds);
+    }
+
+    /** With the built-in CA. */
+    public OrchestratorSettings(
+            HttpSettings http,
+            JournalConfig journal,
+            SshSettings ssh,
+            AgentInstallation installation,
+            Path targets,
+            Path hosts,
+            String remoteHost,
+            int remotePort,
+            List<String> seeds,
+            String etcdNamespace) {
+        this(
+                http,
+                journal,
+                ssh,
+                installation,
+                targets,
+                hosts,
+                remoteHost,
+                remotePort,
+                seeds,
+                etcdNamespace,
+                TlsSettings.DEFAULTS);
     }
 
     /** With the default etcd namespace. */

@@ -114,7 +114,8 @@ public final class Server {
                 remote.host(),
                 remote.port(),
                 config.cluster().seeds().stream().map(Object::toString).toList(),
-                config.cluster().etcdNamespace());
+                config.cluster().etcdNamespace(),
+                config.tls());
     }
 
     private static EtcdChoice etcd(MatriarchConfig.Etcd etcd) {

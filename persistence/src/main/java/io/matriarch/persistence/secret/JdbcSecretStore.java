@@ -9,13 +9,17 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
  * Secrets in a table beside the journal, in clear: whoever reads the database can log in anyway. Any number of orchestrators may
  * share it. Every method may throw {@link io.matriarch.persistence.journal.JournalException}, whose message has no secret.
  */
-public final class JdbcSecretStore implements SecretStore {
+public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
+
+    /** In place of a cluster's name; no cluster has a dot in its own. */
+    private static final String INSTALLATION = ".installation";
 
     private static final int RANDOM_BYTES = 24;
 
@@ -44,45 +48,59 @@ public final class JdbcSecretStore implements SecretStore {
     /** Of two that create it at once one wins, and both get the winner's. */
     @Override
     public Secret getOrCreate(ClusterName cluster, String name) {
-        return get(cluster, name).orElseGet(() -> {
-            insertUnlessThere(cluster, name, generate());
-            return get(cluster, name).orElseThrow(() -> forgottenMeanwhile(cluster, name));
+        return getOrInsert(cluster.value(), name, this::generate);
+    }
+
+    @Override
+    public Secret getOrCreate(String name, Supplier<Secret> create) {
+        return getOrInsert(INSTALLATION, name, create);
+    }
+
+    private Secret getOrInsert(String owner, String name, Supplier<Secret> create) {
+        return read(owner, name).orElseGet(() -> {
+            insertUnlessThere(owner, name, create.get());
+            return read(owner, name).orElseThrow(() -> forgottenMeanwhile(owner, name));
         });
     }
 
     @Override
     public Optional<Secret> get(ClusterName cluster, String name) {
+        return read(cluster.value(), name);
+    }
+
+    private Optional<Secret> read(String owner, String name) {
         return transactions
-                .run("read secret " + name, connection -> find(connection, SELECT, cluster, name))
+                .run("read secret " + name, connection -> find(connection, SELECT, owner, name))
                 .map(Revised::secret);
     }
 
     @Override
     public int put(ClusterName cluster, String name, Secret secret) {
-        return insertUnlessThere(cluster, name, secret)
+        return insertUnlessThere(cluster.value(), name, secret)
                 ? 1
-                : transactions.run("write secret " + name, connection -> revise(connection, cluster, name, secret));
+                : transactions.run(
+                        "write secret " + name, connection -> revise(connection, cluster.value(), name, secret));
     }
 
     /** Whoever is second finds the new mark, or waits for the first to set it. */
     @Override
     public void forget(ClusterName cluster, long sequence) {
-        insertUnlessThere(cluster, FORGOTTEN, new Secret("0"));
+        insertUnlessThere(cluster.value(), FORGOTTEN, new Secret("0"));
         transactions.run("delete the secrets of " + cluster, connection -> {
-            var until = find(connection, SELECT + " FOR UPDATE", cluster, FORGOTTEN)
-                    .orElseThrow(() -> forgottenMeanwhile(cluster, FORGOTTEN));
+            var until = find(connection, SELECT + " FOR UPDATE", cluster.value(), FORGOTTEN)
+                    .orElseThrow(() -> forgottenMeanwhile(cluster.value(), FORGOTTEN));
             if (Long.parseLong(until.secret().value()) >= sequence) {
                 return 0;
             }
-            write(connection, cluster, FORGOTTEN, new Revised(new Secret(Long.toString(sequence)), 1));
+            write(connection, cluster.value(), FORGOTTEN, new Revised(new Secret(Long.toString(sequence)), 1));
             try (var statement = connection.prepareStatement(DELETE)) {
-                key(statement, cluster, FORGOTTEN);
+                key(statement, cluster.value(), FORGOTTEN);
                 return statement.executeUpdate();
             }
         });
     }
 
-    private int revise(Connection connection, ClusterName cluster, String name, Secret secret) throws SQLException {
+    private int revise(Connection connection, String cluster, String name, Secret secret) throws SQLException {
         var last = find(connection, SELECT + " FOR UPDATE", cluster, name)
                 .orElseThrow(() -> forgottenMeanwhile(cluster, name));
         if (last.secret().equals(secret)) {
@@ -92,19 +110,18 @@ public final class JdbcSecretStore implements SecretStore {
         return last.revision() + 1;
     }
 
-    private static void write(Connection connection, ClusterName cluster, String name, Revised revised)
-            throws SQLException {
+    private static void write(Connection connection, String cluster, String name, Revised revised) throws SQLException {
         try (var statement = connection.prepareStatement(UPDATE)) {
             statement.setString(1, revised.secret().value());
             statement.setInt(2, revised.revision());
-            statement.setString(3, cluster.value());
+            statement.setString(3, cluster);
             statement.setString(4, name);
             statement.executeUpdate();
         }
     }
 
     /** Whether it was not there, and is now. */
-    private boolean insertUnlessThere(ClusterName cluster, String name, Secret secret) {
+    private boolean insertUnlessThere(String cluster, String name, Secret secret) {
         return transactions.run("write secret " + name, connection -> {
             if (find(connection, SELECT, cluster, name).isPresent()) {
                 return false;
@@ -125,7 +142,7 @@ public final class JdbcSecretStore implements SecretStore {
         });
     }
 
-    private static Optional<Revised> find(Connection connection, String select, ClusterName cluster, String name)
+    private static Optional<Revised> find(Connection connection, String select, String cluster, String name)
             throws SQLException {
         try (var statement = connection.prepareStatement(select)) {
             key(statement, cluster, name);
@@ -137,12 +154,12 @@ public final class JdbcSecretStore implements SecretStore {
         }
     }
 
-    private static void key(PreparedStatement statement, ClusterName cluster, String name) throws SQLException {
-        statement.setString(1, cluster.value());
+    private static void key(PreparedStatement statement, String cluster, String name) throws SQLException {
+        statement.setString(1, cluster);
         statement.setString(2, name);
     }
 
-    private static IllegalStateException forgottenMeanwhile(ClusterName cluster, String name) {
+    private static IllegalStateException forgottenMeanwhile(String cluster, String name) {
         return new IllegalStateException("secret %s of %s was deleted while in use".formatted(name, cluster));
     }
 
