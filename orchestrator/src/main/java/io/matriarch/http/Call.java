@@ -6,6 +6,7 @@ import akka.http.scaladsl.model.IllegalUriException;
 import akka.util.ByteString;
 import io.matriarch.http.wire.Problem.Violation;
 import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -19,8 +20,9 @@ import java.util.SortedMap;
  *
  * @param captures the path's variables by name
  * @param body whole, and no larger than the route allows
+ * @param caller has the role that the route requires
  */
-record Call(HttpRequest request, SortedMap<String, String> captures, ByteString body) {
+record Call(HttpRequest request, SortedMap<String, String> captures, ByteString body, Caller caller) {
 
     /**
      * The cluster that the path names.

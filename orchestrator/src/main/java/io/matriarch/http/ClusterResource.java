@@ -22,7 +22,7 @@ final class ClusterResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/clusters", this::list),
+                Route.get("/v1/clusters", this::list).checkingScope(),
                 Route.get("/v1/clusters/{name}", this::show),
                 Route.get("/v1/clusters/{name}/services", this::services),
                 Route.get("/v1/clusters/{name}/backups", this::backups));
@@ -31,8 +31,13 @@ final class ClusterResource {
     private CompletionStage<HttpResponse> list(Call call) {
         call.allowing();
         return gateway.all()
-                .thenApply(views ->
-                        Answers.json(200, views.stream().map(ClusterBody::of).toList()));
+                .thenApply(views -> Answers.json(
+                        200,
+                        views.stream()
+                                .filter(view ->
+                                        call.caller().mayAccess(view.state().name()))
+                                .map(ClusterBody::of)
+                                .toList()));
     }
 
     private CompletionStage<HttpResponse> show(Call call) {

@@ -12,6 +12,7 @@ import io.matriarch.http.wire.PauseRequest;
 import io.matriarch.http.wire.RestoreRequest;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.http.wire.SwitchoverRequest;
+import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -39,21 +40,25 @@ final class CommandResource {
 
     List<Route> routes() {
         return List.of(
-                Route.post("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover)),
-                Route.post("/v1/clusters/{name}/failover", carryOut(CommandResource::failover)),
-                Route.post("/v1/clusters/{name}/pause", carryOut(CommandResource::pause)),
-                Route.post("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume()))),
-                Route.post("/v1/clusters/{name}/backups", carryOut(CommandResource::backup)),
+                ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover)),
+                ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover)),
+                ofOperators("/v1/clusters/{name}/pause", carryOut(CommandResource::pause)),
+                ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume()))),
+                ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup)),
                 Route.post("/v1/clusters/{name}/restore", carryOut(CommandResource::restore)),
                 Route.post("/v1/clusters/{name}/instances", carryOut(CommandResource::addInstance)),
-                Route.post(
+                ofOperators(
                         "/v1/clusters/{name}/instances/{id}/restart",
                         carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance())))),
-                Route.post(
+                ofOperators(
                         "/v1/clusters/{name}/instances/{id}/reinit",
                         carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance())))),
                 Route.delete("/v1/clusters/{name}", carryOut(CommandResource::removeCluster)),
                 Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance)));
+    }
+
+    private static Route ofOperators(String template, Route.Handler handler) {
+        return Route.post(template, handler).requiring(ApiRole.OPERATOR);
     }
 
     private Route.Handler carryOut(Function<Call, ClusterCommand> reading) {

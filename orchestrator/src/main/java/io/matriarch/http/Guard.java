@@ -2,12 +2,12 @@ package io.matriarch.http;
 
 import akka.http.javadsl.model.HttpRequest;
 import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.agent.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Who may ask at all.
@@ -17,7 +17,6 @@ import java.util.Set;
  */
 final class Guard {
 
-    private static final Set<String> OPEN = Set.of("/healthz", "/readyz");
     private static final String SCHEME = "bearer ";
 
     private final HttpSettings settings;
@@ -31,7 +30,7 @@ final class Guard {
      *
      * @throws Rejection when it may not
      */
-    void admit(HttpRequest request) {
+    Caller admit(HttpRequest request, boolean open) {
         var host = request.getUri().getHost().address();
         var token = settings.token();
         if (token.isEmpty() && !isOurs(host)) {
@@ -42,9 +41,10 @@ final class Guard {
         if (isOfAnotherSite(request)) {
             throw new Rejection(Fault.FOREIGN_ORIGIN, "cross-origin requests from web pages are not allowed");
         }
-        if (token.isPresent() && !OPEN.contains(request.getUri().getPathString()) && !shows(request, token.get())) {
+        if (token.isPresent() && !open && !shows(request, token.get())) {
             throw new Rejection(Fault.UNAUTHORIZED, "send the token as Authorization: Bearer");
         }
+        return token.isPresent() && !open ? Caller.CONFIGURED : Caller.ANONYMOUS;
     }
 
     private boolean isOurs(String host) {

@@ -9,6 +9,7 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.StreamConverters;
 import akka.util.ByteString;
 import io.matriarch.persistence.backup.BackupFile;
+import io.matriarch.protocol.access.ApiRole;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -38,7 +39,7 @@ final class JournalResource {
     }
 
     List<Route> routes() {
-        return List.of(Route.get("/v1/journal/backup", this::backup));
+        return List.of(Route.get("/v1/journal/backup", this::backup).requiring(ApiRole.ADMIN));
     }
 
     private CompletionStage<HttpResponse> backup(Call call) {

@@ -23,12 +23,14 @@ final class ProbeResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/healthz", call -> done(Answers.text(200, "alive\n"))),
-                Route.get("/readyz", this::readiness),
+                Route.get("/healthz", call -> done(Answers.text(200, "alive\n")))
+                        .withoutToken(),
+                Route.get("/readyz", this::readiness).withoutToken(),
                 Route.get(
-                        "/v1/openapi.json",
-                        call -> done(HttpResponse.create()
-                                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, openApi)))));
+                                "/v1/openapi.json",
+                                call -> done(HttpResponse.create()
+                                        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, openApi))))
+                        .checkingScope());
     }
 
     private CompletionStage<HttpResponse> readiness(Call call) {

@@ -3,6 +3,8 @@ package io.matriarch.http;
 import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.access.Caller;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -10,12 +12,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One thing that can be asked of the server.
+ * One thing that can be asked of the server, and who may ask it.
+ *
+ * <p>Unless a route says otherwise, a GET requires a viewer and any other method an admin. A token for some clusters only may use the
+ * routes below {@code /v1/clusters/{name}} of those clusters, and no other route that is not {@link #checkingScope}. The OpenAPI
+ * document says the same in {@code x-role} and {@code x-scope}.
  *
  * @param template a path in which a segment like {@code {name}} stands for any one
  * @param largestBody in bytes
+ * @param role the least that is required; empty when no token is
  */
-record Route(HttpMethod method, String template, long largestBody, Handler handler) {
+record Route(
+        HttpMethod method, String template, long largestBody, Handler handler, Optional<ApiRole> role, Scope scope) {
 
     /** For bodies that are not an inventory. */
     static final long SMALL_BODY = 64L << 10;
@@ -24,6 +32,27 @@ record Route(HttpMethod method, String template, long largestBody, Handler handl
     @FunctionalInterface
     interface Handler {
         CompletionStage<HttpResponse> handle(Call call);
+    }
+
+    /** What the route means to a token for some clusters only. */
+    enum Scope {
+        /** Allowed if the path names one of its clusters. */
+        CLUSTER,
+        /** Allowed; the handler leaves out or refuses other clusters. */
+        FILTERED,
+        /** Denied. */
+        ALL_CLUSTERS
+    }
+
+    /** With the default role and scope. */
+    Route(HttpMethod method, String template, long largestBody, Handler handler) {
+        this(
+                method,
+                template,
+                largestBody,
+                handler,
+                Optional.of(method.equals(HttpMethods.GET) ? ApiRole.VIEWER : ApiRole.ADMIN),
+                template.startsWith("/v1/clusters/{name}") ? Scope.CLUSTER : Scope.ALL_CLUSTERS);
     }
 
     static Route get(String template, Handler handler) {
@@ -36,6 +65,20 @@ record Route(HttpMethod method, String template, long largestBody, Handler handl
 
     static Route delete(String template, Handler handler) {
         return new Route(HttpMethods.DELETE, template, SMALL_BODY, handler);
+    }
+
+    Route requiring(ApiRole least) {
+        return new Route(method, template, largestBody, handler, Optional.of(least), scope);
+    }
+
+    /** For everybody who reaches the port. The handler must not rely on {@link Call#caller}. */
+    Route withoutToken() {
+        return new Route(method, template, largestBody, handler, Optional.empty(), Scope.FILTERED);
+    }
+
+    /** The handler shows and changes only what {@link Caller#mayAccess} allows. */
+    Route checkingScope() {
+        return new Route(method, template, largestBody, handler, role, Scope.FILTERED);
     }
 
     /** Whether calls of this route change something. */

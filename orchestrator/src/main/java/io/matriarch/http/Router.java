@@ -8,6 +8,7 @@ import akka.stream.javadsl.Sink;
 import io.matriarch.cluster.sharding.ClusterUnavailableException;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.protocol.access.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +56,7 @@ final class Router {
     CompletionStage<HttpResponse> handle(HttpRequest request) {
         CompletionStage<HttpResponse> answer;
         try {
-            guard.admit(request);
-            answer = dispatch(request);
+            answer = dispatch(request, guard.admit(request, isOpen(request)));
         } catch (Rejection rejection) {
             answer = drained(request).thenCompose(_ -> CompletableFuture.failedStage(rejection));
         }
@@ -67,7 +67,7 @@ final class Router {
         return response.whenComplete((_, _) -> running.remove(ticket));
     }
 
-    private CompletionStage<HttpResponse> dispatch(HttpRequest request) {
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Caller caller) {
         var found = find(request);
         var route = found.route();
         if (route.template().startsWith("/v1/clusters") || route.acts()) {
@@ -80,7 +80,7 @@ final class Router {
                     throw unreadBody(route, unwrapped(failure));
                 })
                 .thenCompose(entity -> {
-                    var call = new Call(request, found.captures(), entity.getData());
+                    var call = new Call(request, found.captures(), entity.getData(), caller);
                     requireJson(call);
                     return route.acts() ? answers.once(call, () -> respond(route, call)) : respond(route, call);
                 });
@@ -97,9 +97,21 @@ final class Router {
         return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    private Found find(HttpRequest request) {
+    private boolean isOpen(HttpRequest request) {
+        return routes.stream()
+                .anyMatch(route -> route.role().isEmpty()
+                        && route.method().equals(request.method())
+                        && route.match(segments(request)).isPresent());
+    }
+
+    private static List<String> segments(HttpRequest request) {
         var path = new ArrayList<String>();
         request.getUri().pathSegments().forEach(path::add);
+        return path;
+    }
+
+    private Found find(HttpRequest request) {
+        var path = segments(request);
         var allowed = new TreeSet<String>();
         for (var route : routes) {
             var captures = route.match(path);
