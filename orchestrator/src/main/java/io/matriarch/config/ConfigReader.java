@@ -1,6 +1,7 @@
 package io.matriarch.config;
 
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.access.TokenFile;
 import io.matriarch.config.MatriarchConfig.Cluster;
 import io.matriarch.config.MatriarchConfig.Dns;
 import io.matriarch.config.MatriarchConfig.Etcd;
@@ -77,9 +78,22 @@ final class ConfigReader {
     }
 
     private Http http() {
+        var tokenFile = settings.optional("http.token-file", "a path", this::path);
         return new Http(
                 settings.required("http.listen", Listen.RULE, Listen::parse),
-                settings.secret("http.token", TOKEN_RULE, TOKEN_SHAPE).or(this::tokenOfEnvironment));
+                settings.secret("http.token", TOKEN_RULE, TOKEN_SHAPE)
+                        .or(this::tokenOfEnvironment)
+                        .or(() -> tokenFile.flatMap(ConfigReader::tokenIn)),
+                tokenFile);
+    }
+
+    /** Only the server has to have it, and says why it cannot. */
+    private static Optional<Secret> tokenIn(Path file) {
+        try {
+            return Optional.of(new TokenFile(file).read());
+        } catch (IOException unusable) {
+            return Optional.empty();
+        }
     }
 
     private Optional<Secret> tokenOfEnvironment() {
@@ -251,7 +265,7 @@ final class ConfigReader {
     }
 
     private void refuseAnOpenApi(MatriarchConfig config) {
-        if (!config.http().listen().isLoopback() && config.http().token().isEmpty()) {
+        if (!config.http().listen().isLoopback() && !config.http().requiresToken()) {
             settings.refuse(
                     "http.listen",
                     "a non-loopback address requires http.token (or %s in the environment)".formatted(TOKEN_VARIABLE));

@@ -34,6 +34,11 @@ public record Listen(String host, int port) {
 
     /** Whether only this machine can reach it, as far as its spelling tells; names are not looked up. */
     public boolean isLoopback() {
+        return isLoopback(host);
+    }
+
+    /** @param host an IPv6 literal may have brackets */
+    static boolean isLoopback(String host) {
         if (host.equals("localhost")) {
             return true;
         }

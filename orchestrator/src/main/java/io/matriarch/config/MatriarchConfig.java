@@ -41,8 +41,23 @@ public record MatriarchConfig(
         this(dataDirectory, http, journal, etcd, ssh, node, postgres, monitoring, dns, cluster, TlsSettings.DEFAULTS);
     }
 
-    /** The API. */
-    public record Http(Listen listen, Optional<Secret> token) {}
+    /**
+     * The API.
+     *
+     * @param token from the setting, the environment or {@code tokenFile}, in that order
+     * @param tokenFile the server creates it if there is no token yet
+     */
+    public record Http(Listen listen, Optional<Secret> token, Optional<Path> tokenFile) {
+
+        /** Without a token file. */
+        public Http(Listen listen, Optional<Secret> token) {
+            this(listen, token, Optional.empty());
+        }
+
+        public boolean requiresToken() {
+            return token.isPresent() || tokenFile.isPresent();
+        }
+    }
 
     /** Where events are kept. The URL never holds a password. */
     public record Journal(String url, Optional<String> user, Optional<Secret> password) {}

@@ -2,6 +2,7 @@ package io.matriarch.host;
 
 import static io.matriarch.host.Installation.ORCHESTRATOR;
 
+import io.matriarch.config.ConfigWarnings;
 import io.matriarch.ssh.ShellSession.Connection;
 import io.matriarch.ssh.SshKeys;
 import java.io.IOException;
@@ -45,6 +46,9 @@ public final class Doctor {
         }
         var installation = loaded.get();
         var server = ServerProbe.of(installation.config().http());
+        ConfigWarnings.of(installation.config())
+                .forEach(unsafe ->
+                        findings.add(Finding.warning(ORCHESTRATOR, unsafe.check(), unsafe.message(), unsafe.remedy())));
         findings.addAll(JournalProbe.check(installation));
         findings.add(key(installation));
         findings.addAll(server.findings());

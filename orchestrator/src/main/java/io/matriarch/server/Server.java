@@ -1,8 +1,10 @@
 package io.matriarch.server;
 
+import io.matriarch.access.TokenFile;
 import io.matriarch.config.ConfigError;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.ConfigReading;
+import io.matriarch.config.ConfigWarnings;
 import io.matriarch.config.MatriarchConfig;
 import io.matriarch.http.HttpSettings;
 import io.matriarch.lease.EtcdChoice;
@@ -10,6 +12,7 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.runtime.SecureChance;
 import io.matriarch.ssh.AgentInstallation;
 import io.matriarch.ssh.SshAccess;
 import io.matriarch.ssh.SshSettings;
@@ -23,10 +26,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code matriarch server}: an orchestrator from its configuration, until it is told to stop. */
 public final class Server {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration AGENT_START_PATIENCE = Duration.ofSeconds(30);
     /** Less than systemd's default TimeoutStopSec. */
     private static final Duration STOP = Duration.ofSeconds(80);
@@ -56,6 +62,7 @@ public final class Server {
     }
 
     private static int run(MatriarchConfig config, PrintWriter err) {
+        ConfigWarnings.of(config).forEach(warning -> LOG.warn("{}; {}", warning.message(), warning.remedy()));
         try {
             var agent = ShippedAgent.extractTo(config.dataDirectory().resolve("agent"));
             var orchestrator = Orchestrator.start(settings(config, agent));
@@ -95,7 +102,7 @@ public final class Server {
         var listen = config.http().listen();
         var remote = config.cluster().listen();
         return new OrchestratorSettings(
-                new HttpSettings(listen.host(), listen.port(), config.http().token()),
+                new HttpSettings(listen.host(), listen.port(), token(config.http())),
                 new JournalConfig(
                         config.journal().url(),
                         config.journal().user().orElse(""),
@@ -116,6 +123,18 @@ public final class Server {
                 config.cluster().seeds().stream().map(Object::toString).toList(),
                 config.cluster().etcdNamespace(),
                 config.tls());
+    }
+
+    private static Optional<Secret> token(MatriarchConfig.Http http) {
+        return http.token()
+                .or(() -> http.tokenFile().map(file -> {
+                    try {
+                        return new TokenFile(file).readOrCreate(SecureChance.system());
+                    } catch (IOException unusable) {
+                        throw new IllegalArgumentException(
+                                "matriarch.http.token-file: " + unusable.getMessage(), unusable);
+                    }
+                }));
     }
 
     private static EtcdChoice etcd(MatriarchConfig.Etcd etcd) {

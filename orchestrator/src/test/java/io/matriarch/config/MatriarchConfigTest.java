@@ -72,6 +72,7 @@ class MatriarchConfigTest {
                         "etcd.user",
                         "http.listen",
                         "http.token",
+                        "http.token-file",
                         "journal.password",
                         "journal.url",
                         "journal.user",

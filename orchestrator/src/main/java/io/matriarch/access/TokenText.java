@@ -1,0 +1,50 @@
+package io.matriarch.access;
+
+import io.matriarch.protocol.agent.Secret;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+
+/** The text of the tokens that Matriarch generates: a prefix that secret scanners can search for, and 256 random bits in hex. */
+public final class TokenText {
+
+    private static final String PREFIX = "mtr_";
+    private static final int RANDOM_BYTES = 32;
+    private static final Pattern WHOLE = Pattern.compile(PREFIX + "[0-9a-f]{64}");
+    private static final Pattern PART = Pattern.compile(PREFIX + "[0-9a-f]{8,}");
+
+    private TokenText() {}
+
+    public static Secret generate(RandomGenerator secure) {
+        var bytes = new byte[RANDOM_BYTES];
+        secure.nextBytes(bytes);
+        return new Secret(PREFIX + HexFormat.of().formatHex(bytes));
+    }
+
+    /** Whether it is meant as a generated token, even if it was cut short. */
+    public static boolean hasPrefix(String text) {
+        return text.startsWith(PREFIX);
+    }
+
+    public static boolean isWellFormed(String text) {
+        return WHOLE.matcher(text).matches();
+    }
+
+    /** SHA-256 in hex. Random tokens of this length need neither a salt nor a slow hash. */
+    public static String hash(String text) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every JDK has SHA-256", impossible);
+        }
+    }
+
+    /** For text into which a token may have been pasted by mistake. */
+    public static String redacted(String text) {
+        return PART.matcher(text).replaceAll(PREFIX + "***");
+    }
+}
