@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "",
             "An invalid inventory is rejected as a whole, and all errors are listed. Instances missing from the file are not removed."
         })
-final class ApplyCommand extends ClientCommand {
+final class ApplyCommand extends ChangeCommand {
 
     private static final Duration REPAIR = Duration.ofSeconds(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);

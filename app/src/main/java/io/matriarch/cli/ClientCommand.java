@@ -25,7 +25,11 @@ abstract class ClientCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        return run(ServerClient.of(shell));
+        return run(client());
+    }
+
+    ServerClient client() {
+        return ServerClient.of(shell);
     }
 
     /** Carries it out and says what to exit with. */

@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.http.wire.EventBody;
+import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.util.List;
@@ -25,6 +26,7 @@ final class EventPrinter {
                         .formatted(
                                 body.path("at").asText(), body.path("sequence").asLong()),
                 body);
+        AttributedEvent.attributionIn(body).ifPresent(by -> shell.say(INDENT + "requested " + by.sentence()));
     }
 
     /** With {@code prefix} in front. */

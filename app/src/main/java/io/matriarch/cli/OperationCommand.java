@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Commands that begin something on a cluster and tell how it ends. */
-abstract class OperationCommand extends ClientCommand {
+abstract class OperationCommand extends ChangeCommand {
 
     @Option(
             names = "--timeout",

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "pause",
         description = "Suspend automatic failover until resume.",
         footer = {"", "Examples:", "  matriarch pause pg-test", "  matriarch pause pg-test --hands-off"})
-final class PauseCommand extends ClientCommand {
+final class PauseCommand extends ChangeCommand {
 
     private static final Duration CONFIRMATION = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);

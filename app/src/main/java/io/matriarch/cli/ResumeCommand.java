@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
         name = "resume",
         description = "Resume automatic failover after pause.",
         footer = {"", "Examples:", "  matriarch resume pg-test"})
-final class ResumeCommand extends ClientCommand {
+final class ResumeCommand extends ChangeCommand {
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in

@@ -12,6 +12,8 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +44,12 @@ final class ServerClient {
     private final List<URI> servers;
     private final ServerRotation rotation;
     private final Optional<String> token;
+    private Optional<String> reason = Optional.empty();
 
     private ServerClient(List<URI> servers, Shell shell) {
         this.servers = servers;
         this.rotation = new ServerRotation(servers, shell, this::isAlive);
-        this.token = shell.variable(TOKEN).map(ServerClient::sendable);
+        this.token = ClientToken.find(shell, servers).map(ServerClient::sendable);
     }
 
     /** The server that the environment names, or several orchestrators separated by commas. */
@@ -79,16 +82,28 @@ final class ServerClient {
         return token;
     }
 
+    /** From now on every request that changes something is sent with {@code text} as its reason. */
+    ServerClient withReason(String text) {
+        reason = Optional.of(text);
+        return this;
+    }
+
+    private String withReasonParameter(String path) {
+        return reason.map(text -> path + (path.contains("?") ? "&" : "?") + "reason="
+                        + URLEncoder.encode(text, StandardCharsets.UTF_8))
+                .orElse(path);
+    }
+
     <T> T get(String path, Class<T> type) {
         return read(exchange("GET", path, NOTHING), type);
     }
 
     <T> T post(String path, Object body, Class<T> type) {
-        return read(exchange("POST", path, write(body)), type);
+        return read(exchange("POST", withReasonParameter(path), write(body)), type);
     }
 
     <T> T delete(String path, Class<T> type) {
-        return read(exchange("DELETE", path, NOTHING), type);
+        return read(exchange("DELETE", withReasonParameter(path), NOTHING), type);
     }
 
     /** A stream of server-sent events; the caller closes it. */
@@ -248,7 +263,12 @@ final class ServerClient {
     private static CliFailure failure(int status, byte[] body) {
         if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
             // Java keeps what this answer says to itself, where a body was sent that it cannot send again.
-            return CliFailure.failed("the server requires a valid API token; set " + TOKEN);
+            var why = problem(body)
+                    .filter(problem -> !problem.code().equals("unauthorized"))
+                    .map(problem -> " (" + problem.detail() + ")")
+                    .orElse("");
+            return CliFailure.failed("the server requires a valid API token%s; set %s, or save a token in ~/.config/%s"
+                    .formatted(why, TOKEN, ClientToken.OWN_FILE));
         }
         return problem(body)
                 .map(problem -> problem.code().equals("server-not-ready")

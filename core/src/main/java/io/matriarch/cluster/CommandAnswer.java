@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +29,18 @@ public sealed interface CommandAnswer {
         /** Without a warning. */
         public Accepted(Optional<OperationId> operation, List<Recorded> events, long sequence) {
             this(operation, events, sequence, Optional.empty());
+        }
+
+        /** With {@code events} numbered so that the last has {@code sequence}. */
+        static Accepted endingAt(
+                long sequence,
+                @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<OperationId> operation,
+                List<ClusterEvent> events) {
+            var recorded = new ArrayList<Recorded>();
+            for (var i = 0; i < events.size(); i++) {
+                recorded.add(new Recorded(sequence - events.size() + 1 + i, events.get(i)));
+            }
+            return new Accepted(operation, recorded, sequence);
         }
 
         /** The same with a warning. */

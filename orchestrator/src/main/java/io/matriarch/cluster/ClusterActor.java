@@ -9,6 +9,7 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.javadsl.CommandHandlerWithReply;
@@ -27,6 +28,7 @@ import io.matriarch.node.NodeNews;
 import io.matriarch.node.NodeSupervisor;
 import io.matriarch.persistence.journal.SnapshotPolicy;
 import io.matriarch.persistence.projection.EventTags;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -41,7 +43,6 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,7 +62,14 @@ public final class ClusterActor
     public sealed interface Message {}
 
     /** Carry out a command. */
-    public record Execute(ClusterCommand command, ActorRef<CommandAnswer> replyTo) implements Message {}
+    public record Execute(ClusterCommand command, Optional<Attribution> by, ActorRef<CommandAnswer> replyTo)
+            implements Message {
+
+        /** Without a caller. */
+        public Execute(ClusterCommand command, ActorRef<CommandAnswer> replyTo) {
+            this(command, Optional.empty(), replyTo);
+        }
+    }
 
     /** Say how things are. */
     public record GetView(ActorRef<ClusterView> replyTo) implements Message {}
@@ -112,6 +120,7 @@ public final class ClusterActor
     private final Surroundings surroundings;
     private final SteadyClock clock;
     private final EventNarrator narrator = new EventNarrator();
+    private final AttributionAdapter attributions = new AttributionAdapter();
     private long lives;
     private Crew crew;
     private Observations seen;
@@ -175,6 +184,11 @@ public final class ClusterActor
     @Override
     public RetentionCriteria retentionCriteria() {
         return RetentionCriteria.snapshotEvery(SnapshotPolicy.EVERY_EVENTS, SnapshotPolicy.KEPT);
+    }
+
+    @Override
+    public EventAdapter<ClusterEvent, ?> eventAdapter() {
+        return attributions;
     }
 
     @Override
@@ -340,7 +354,7 @@ public final class ClusterActor
             return Effect().reply(execute.replyTo(), answer(accepted.operation(), List.of()));
         }
         return Effect()
-                .persist(accepted.events())
+                .persist(attributions.attach(accepted.events(), execute.by()))
                 .thenRun((ClusterState next) -> {
                     onPersisted(accepted.events());
                     acknowledge(execute, answer(accepted.operation(), accepted.events()));
@@ -363,18 +377,13 @@ public final class ClusterActor
         }
         var record = new CommandRefused(word, refusal.code(), refusal.sentence(), clock.instant());
         return Effect()
-                .persist(record)
+                .persist(attributions.attach(List.of(record), execute.by()))
                 .thenRun((ClusterState next) -> onPersisted(List.of(record)))
                 .thenReply(execute.replyTo(), next -> answer);
     }
 
     private CommandAnswer.Accepted answer(Optional<OperationId> operation, List<ClusterEvent> events) {
-        var last = lastSequenceNumber(context);
-        var recorded = new ArrayList<CommandAnswer.Recorded>();
-        for (var i = 0; i < events.size(); i++) {
-            recorded.add(new CommandAnswer.Recorded(last - events.size() + 1 + i, events.get(i)));
-        }
-        return new CommandAnswer.Accepted(operation, recorded, last);
+        return CommandAnswer.Accepted.endingAt(lastSequenceNumber(context), operation, events);
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onNews(ClusterState state, NodeNews news) {

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
@@ -13,6 +14,11 @@ public interface ClusterGateway {
 
     /** Carries out a command, or refuses it; fails with a TimeoutException when the cluster does not answer. */
     CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command);
+
+    /** The same for a caller, whom a gateway with a journal records with the command's events. */
+    default CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command, Attribution by) {
+        return execute(cluster, command);
+    }
 
     /** A cluster as it is now; empty when there is none of that name. */
     CompletionStage<Optional<ClusterView>> view(ClusterName cluster);

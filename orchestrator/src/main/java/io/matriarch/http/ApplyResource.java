@@ -21,6 +21,7 @@ import io.matriarch.inventory.UnsaidBackups;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -73,19 +74,21 @@ final class ApplyResource {
     }
 
     List<Route> routes() {
-        return List.of(new Route(HttpMethods.POST, "/v1/apply", LARGEST_BODY, this::apply));
+        return List.of(new Route(HttpMethods.POST, "/v1/apply", LARGEST_BODY, this::apply).checkingScope());
     }
 
     private CompletionStage<HttpResponse> apply(Call call) {
         var request = Bodies.read(call.allowing(), ApplyRequest.class);
         var dryRun = request.dryRun().orElse(false);
+        var by = call.attribution();
         return journal.async(() -> read(request))
                 .thenCompose(inventory -> gateway.all()
+                        .thenApply(views -> ApplyScope.checked(call.caller(), inventory, views))
                         .thenCompose(views -> drifts(inventory, views)
                                 .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts))))
                         .thenCompose(draft -> dryRun
                                 ? CompletableFuture.completedStage(draft.body(true, new TreeMap<>()))
-                                : carryOut(draft)))
+                                : carryOut(draft, by)))
                 .thenApply(body -> Answers.json(isUnderWay(body) ? 202 : 200, body));
     }
 
@@ -211,14 +214,14 @@ final class ApplyResource {
                 error.rule());
     }
 
-    private CompletionStage<ApplyBody> carryOut(Draft draft) {
+    private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by) {
         return journal.async(() -> kept(draft))
-                .thenCompose(specs -> Bounded.map(specs, COMMANDS_AT_ONCE, this::command))
-                .thenApply(told -> draft.body(false, answers(told)));
+                .thenCompose(specs -> Bounded.map(specs, COMMANDS_AT_ONCE, spec -> command(spec, by)))
+                .thenApply(told -> draft.body(false, answers(told, by)));
     }
 
-    private CompletionStage<Told> command(ClusterSpec spec) {
-        return gateway.execute(spec.name(), new ClusterCommand.Apply(spec))
+    private CompletionStage<Told> command(ClusterSpec spec, Attribution by) {
+        return gateway.execute(spec.name(), new ClusterCommand.Apply(spec), by)
                 .thenApply(answer -> new Told(spec.name(), answer));
     }
 
@@ -233,12 +236,12 @@ final class ApplyResource {
     }
 
     /** All have accepted, or a problem that names those that have not. */
-    private static SortedMap<ClusterName, AnswerBody> answers(List<Told> told) {
+    private static SortedMap<ClusterName, AnswerBody> answers(List<Told> told, Attribution by) {
         var answers = new TreeMap<ClusterName, AnswerBody>();
         var refusals = new ArrayList<Violation>();
         for (var one : told) {
             switch (one.answer()) {
-                case CommandAnswer.Accepted accepted -> answers.put(one.cluster(), AnswerBody.of(accepted));
+                case CommandAnswer.Accepted accepted -> answers.put(one.cluster(), AnswerBody.of(accepted, by));
                 case CommandAnswer.Refused refused ->
                     refusals.add(Violation.of(
                             one.cluster().value(), refused.refusal().sentence()));

@@ -1,18 +1,24 @@
 package io.matriarch.http;
 
+import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
 import akka.http.scaladsl.model.IllegalUriException;
 import akka.util.ByteString;
+import io.matriarch.access.TokenText;
 import io.matriarch.http.wire.Problem.Violation;
 import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -23,6 +29,32 @@ import java.util.SortedMap;
  * @param caller has the role that the route requires
  */
 record Call(HttpRequest request, SortedMap<String, String> captures, ByteString body, Caller caller) {
+
+    /** The query parameter that every request but a GET may have. */
+    private static final String REASON = "reason";
+
+    /**
+     * What the journal records about this call.
+     *
+     * @throws Rejection when the reason is invalid
+     */
+    Attribution attribution() {
+        var reason = parameter(REASON).map(text -> {
+            try {
+                return TokenText.redacted(Attribution.checkedReason(text));
+            } catch (IllegalArgumentException invalid) {
+                throw invalidParameter(REASON, Shown.of(text), String.valueOf(invalid.getMessage()));
+            }
+        });
+        return new Attribution(caller.name(), address(request), reason);
+    }
+
+    /** The peer of the connection. Headers such as {@code X-Forwarded-For} are the client's word, and are not used. */
+    static Optional<String> address(HttpRequest request) {
+        return request.getAttribute(AttributeKeys.remoteAddress)
+                .flatMap(RemoteAddress::getAddress)
+                .map(InetAddress::getHostAddress);
+    }
 
     /**
      * The cluster that the path names.
@@ -72,15 +104,18 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
      * @throws Rejection when it has others
      */
     Call allowing(String... names) {
-        var allowed = Set.of(names);
+        var allowed = new ArrayList<>(List.of(names));
+        if (!request.method().equals(HttpMethods.GET)) {
+            allowed.add(REASON);
+        }
         for (var given : query()) {
             if (!allowed.contains(given.first())) {
                 throw invalidParameter(
                         Shown.of(given.first()),
                         given.second(),
-                        names.length == 0
+                        allowed.isEmpty()
                                 ? "this endpoint takes no query parameters"
-                                : "the valid parameters are " + String.join(", ", names));
+                                : "the valid parameters are " + String.join(", ", allowed));
             }
         }
         return this;

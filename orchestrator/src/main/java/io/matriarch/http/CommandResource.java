@@ -13,6 +13,7 @@ import io.matriarch.http.wire.RestoreRequest;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.http.wire.SwitchoverRequest;
 import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -65,9 +66,10 @@ final class CommandResource {
         return call -> {
             var cluster = call.cluster();
             var command = reading.apply(call);
+            var by = call.attribution();
             return precondition(call, cluster)
-                    .thenCompose(holds -> gateway.execute(cluster, command))
-                    .thenApply(CommandResource::answer);
+                    .thenCompose(holds -> gateway.execute(cluster, command, by))
+                    .thenApply(answer -> answer(answer, by));
         };
     }
 
@@ -77,10 +79,10 @@ final class CommandResource {
                 .orElseGet(() -> CompletableFuture.completedStage(null));
     }
 
-    private static HttpResponse answer(CommandAnswer answer) {
+    private static HttpResponse answer(CommandAnswer answer, Attribution by) {
         return switch (answer) {
             case CommandAnswer.Accepted accepted ->
-                Answers.json(accepted.operation().isPresent() ? 202 : 200, AnswerBody.of(accepted));
+                Answers.json(accepted.operation().isPresent() ? 202 : 200, AnswerBody.of(accepted, by));
             case CommandAnswer.Refused refused ->
                 throw new Rejection(
                         Fault.of(refused.refusal()), refused.refusal().sentence());

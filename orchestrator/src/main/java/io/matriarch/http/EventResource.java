@@ -47,9 +47,7 @@ final class EventResource {
     }
 
     private static EventsBody body(ClusterName cluster, long from, List<EventLog.Entry> entries) {
-        var events = entries.stream()
-                .<JsonNode>map(entry -> EventBody.of(entry.sequence(), entry.event()))
-                .toList();
+        var events = entries.stream().<JsonNode>map(EventBody::of).toList();
         return new EventsBody(
                 cluster.value(),
                 events,

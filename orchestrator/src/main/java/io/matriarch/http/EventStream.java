@@ -34,7 +34,7 @@ final class EventStream {
     }
 
     private static ByteString frame(EventLog.Entry entry) {
-        var body = EventBody.of(entry.sequence(), entry.event());
+        var body = EventBody.of(entry);
         return ByteString.fromString("id: %d\nevent: %s\ndata: %s\n\n"
                 .formatted(entry.sequence(), body.path("type").asText(), body));
     }

@@ -19,6 +19,7 @@ record Fault(int status, String code, String title) {
     static final Fault INVALID_PARAMETER = new Fault(400, "invalid-parameter", "Invalid query parameter or header");
     static final Fault UNAUTHORIZED = new Fault(401, "unauthorized", "Authentication required");
     static final Fault FOREIGN_ORIGIN = new Fault(403, "foreign-origin", "Cross-origin request rejected");
+    static final Fault FORBIDDEN = new Fault(403, "forbidden", "The token does not allow this request");
     static final Fault NO_SUCH_RESOURCE = new Fault(404, "no-such-resource", "Resource not found");
     static final Fault NO_SUCH_CLUSTER = new Fault(404, "no-such-cluster", "Cluster not found");
     static final Fault METHOD_NOT_ALLOWED = new Fault(405, "method-not-allowed", "Method not allowed");

@@ -109,7 +109,10 @@ public final class HttpApi implements AutoCloseable {
                   request-timeout = 120s
                   # Longer than a request may take. Heartbeats keep streams of events from looking idle.
                   idle-timeout = 125s
+                  remote-address-attribute = on
                   parsing {
+                    # Room for the longest reason, percent-encoded.
+                    max-uri-length = 8k
                     # Each route has its own limit.
                     max-content-length = infinite
                     error-handler = "io.matriarch.http.ProblemParsingErrorHandler"

@@ -11,10 +11,13 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JdbcJournalHead;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.PersistenceIds;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.runtime.RandomIds;
@@ -26,6 +29,7 @@ import io.matriarch.testing.Scene;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -57,11 +61,16 @@ class TwoCopiesIT {
                         Duration.ofSeconds(20),
                         () -> assertThat(view(kit, silent).state().lifecycle()).isEqualTo(Lifecycle.UNKNOWN));
                 var answer = kit.<CommandAnswer>createTestProbe();
-                writing.tell(new ClusterActor.Execute(new ClusterCommand.Apply(Scene.declaration()), answer.getRef()));
+                var by = Optional.of(new Attribution("alice", Optional.empty(), Optional.of("CHG-7")));
+                writing.tell(
+                        new ClusterActor.Execute(new ClusterCommand.Apply(Scene.declaration()), by, answer.getRef()));
                 assertThat(answer.receiveMessage(Duration.ofSeconds(20))).isInstanceOf(CommandAnswer.Accepted.class);
                 Eventually.asserting(
                         Duration.ofSeconds(20),
                         () -> assertThat(view(kit, silent).state().lifecycle()).isEqualTo(Lifecycle.MANAGED));
+                assertThat(new JdbcEventLog(database.dataSource()).read(CLUSTER, 1, 2))
+                        .map(EventLog.Entry::attribution)
+                        .containsExactly(by, by);
             } finally {
                 kit.shutdownTestKit();
             }

@@ -10,10 +10,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.util.Optional;
 
 /** What orchestrators send to cluster actors on one another, and the answers, as JSON. All run the same version. */
 public final class ClusterMessageSerializer extends SerializerWithStringManifest {
@@ -66,7 +68,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                         case ClusterActor.Execute m ->
                             json.createObjectNode()
                                     .put("replyTo", refs.toSerializationFormat(m.replyTo()))
-                                    .set("command", json.valueToTree(new Wrapped(m.command())));
+                                    .set("command", json.valueToTree(new Wrapped(m.command(), m.by())));
                         case ClusterActor.GetView m ->
                             json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
                         case ClusterActor.FindDrift m ->
@@ -84,9 +86,8 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
             return switch (manifest) {
                 case EXECUTE -> {
                     var tree = json.readTree(bytes);
-                    var command =
-                            json.treeToValue(tree.get("command"), Wrapped.class).command();
-                    yield new ClusterActor.Execute(command, replyTo(tree));
+                    var wrapped = json.treeToValue(tree.get("command"), Wrapped.class);
+                    yield new ClusterActor.Execute(wrapped.command(), wrapped.by(), replyTo(tree));
                 }
                 case GET_VIEW -> new ClusterActor.GetView(replyTo(json.readTree(bytes)));
                 case FIND_DRIFT -> new ClusterActor.FindDrift(replyTo(json.readTree(bytes)));
@@ -109,5 +110,5 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
     }
 
     /** A command behind its sealed type, so that Jackson writes which one it is. */
-    record Wrapped(ClusterCommand command) {}
+    record Wrapped(ClusterCommand command, Optional<Attribution> by) {}
 }

@@ -11,10 +11,12 @@ import akka.cluster.typed.Subscribe;
 import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +44,9 @@ final class EntityRequests {
     private final Cluster cluster;
     private final Ticker ticker;
     private final Set<Request<?>> openReads = ConcurrentHashMap.newKeySet();
+
+    /** A command and its caller. */
+    record Order(ClusterCommand command, Optional<Attribution> by) {}
 
     private EntityRequests(ActorSystem<?> system, Ticker ticker) {
         this.system = system;
@@ -73,21 +78,24 @@ final class EntityRequests {
     }
 
     /** A command sent to a lost orchestrator would have an unknown outcome, so the actor has to respond to a read first. */
-    CompletionStage<CommandAnswer> execute(EntityRef<ClusterActor.Message> entity, ClusterCommand command) {
+    CompletionStage<CommandAnswer> execute(EntityRef<ClusterActor.Message> entity, Order order) {
         if (!hasOtherMembers()) {
-            return send(entity, command);
+            return send(entity, order);
         }
         return view(entity)
                 .handle((_, failure) -> failure == null)
                 .thenCompose(responds -> responds
-                        ? send(entity, command)
+                        ? send(entity, order)
                         : CompletableFuture.failedStage(new ClusterUnavailableException(entity.getEntityId())));
     }
 
-    private CompletionStage<CommandAnswer> send(EntityRef<ClusterActor.Message> entity, ClusterCommand command) {
-        var timeout = command instanceof ClusterCommand.Apply && !hasOtherMembers() ? APPLY_TIMEOUT : TIMEOUT;
+    private CompletionStage<CommandAnswer> send(EntityRef<ClusterActor.Message> entity, Order order) {
+        var timeout = order.command() instanceof ClusterCommand.Apply && !hasOtherMembers() ? APPLY_TIMEOUT : TIMEOUT;
         var request = new Request<>(
-                entity, CommandAnswer.class, replyTo -> new ClusterActor.Execute(command, replyTo), timeout);
+                entity,
+                CommandAnswer.class,
+                replyTo -> new ClusterActor.Execute(order.command(), order.by(), replyTo),
+                timeout);
         request.send();
         return request.reply;
     }

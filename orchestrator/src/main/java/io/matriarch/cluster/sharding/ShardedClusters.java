@@ -11,6 +11,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Surroundings;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -77,16 +78,25 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command) {
-        if (command instanceof ClusterCommand.Apply) {
-            return ask(cluster, command);
+        return execute(cluster, new EntityRequests.Order(command, Optional.empty()));
+    }
+
+    @Override
+    public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command, Attribution by) {
+        return execute(cluster, new EntityRequests.Order(command, Optional.of(by)));
+    }
+
+    private CompletionStage<CommandAnswer> execute(ClusterName cluster, EntityRequests.Order order) {
+        if (order.command() instanceof ClusterCommand.Apply) {
+            return ask(cluster, order);
         }
         return known().thenCompose(names -> names.contains(cluster)
-                ? ask(cluster, command)
+                ? ask(cluster, order)
                 : CompletableFuture.completedStage(new CommandAnswer.Refused(new Refusal.NoSuchCluster(cluster))));
     }
 
-    private CompletionStage<CommandAnswer> ask(ClusterName cluster, ClusterCommand command) {
-        return requests.execute(entity(cluster), command);
+    private CompletionStage<CommandAnswer> ask(ClusterName cluster, EntityRequests.Order order) {
+        return requests.execute(entity(cluster), order);
     }
 
     @Override

@@ -2,10 +2,14 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.persistence.serialization.AttributedEvent;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.id.OperationId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What came of a command that was accepted.
@@ -31,11 +35,20 @@ public record AnswerBody(
     }
 
     public static AnswerBody of(CommandAnswer.Accepted accepted) {
+        return of(accepted, UnaryOperator.identity());
+    }
+
+    /** With the caller in each event, as the journal has it. */
+    public static AnswerBody of(CommandAnswer.Accepted accepted, Attribution by) {
+        return of(accepted, event -> AttributedEvent.addTo(event, by));
+    }
+
+    private static AnswerBody of(CommandAnswer.Accepted accepted, UnaryOperator<ObjectNode> completed) {
         return new AnswerBody(
                 accepted.operation().map(OperationId::value),
                 accepted.sequence(),
                 accepted.events().stream()
-                        .<JsonNode>map(recorded -> EventBody.of(recorded.sequence(), recorded.event()))
+                        .<JsonNode>map(recorded -> completed.apply(EventBody.of(recorded.sequence(), recorded.event())))
                         .toList(),
                 accepted.warning());
     }

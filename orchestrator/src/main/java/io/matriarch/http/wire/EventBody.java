@@ -2,6 +2,8 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.persistence.serialization.EventJson;
 import io.matriarch.persistence.serialization.UnreadablePayloadException;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -21,6 +23,13 @@ public final class EventBody {
         body.set(EventJson.TYPE, json.get(EventJson.TYPE));
         body.set(AT, json.get(AT));
         return body.setAll(json);
+    }
+
+    /** The same with the caller, if a command caused it. */
+    public static ObjectNode of(EventLog.Entry entry) {
+        var body = of(entry.sequence(), entry.event());
+        entry.attribution().ifPresent(by -> AttributedEvent.addTo(body, by));
+        return body;
     }
 
     /** The event in {@code body}; empty when this version does not know its type, or not in this shape. */

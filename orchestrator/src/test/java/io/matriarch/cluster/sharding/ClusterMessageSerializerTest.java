@@ -9,6 +9,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -79,6 +80,8 @@ class ClusterMessageSerializerTest {
     void carriesEveryCommand(ClusterCommand command) {
         var probe = kit.<CommandAnswer>createTestProbe();
         kit.serializationTestKit().verifySerialization(new ClusterActor.Execute(command, probe.getRef()), true);
+        var by = Optional.of(new Attribution("alice", Optional.of("10.0.0.7"), Optional.empty()));
+        kit.serializationTestKit().verifySerialization(new ClusterActor.Execute(command, by, probe.getRef()), true);
     }
 
     @ParameterizedTest

@@ -1,10 +1,12 @@
 package io.matriarch.persistence.audit;
 
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
@@ -40,8 +42,14 @@ public interface EventLog {
         return false;
     }
 
-    /** An event with its number. */
-    record Entry(long sequence, ClusterEvent event) {}
+    /** An event with its number, and with the caller if a command caused it. */
+    record Entry(long sequence, ClusterEvent event, Optional<Attribution> attribution) {
+
+        /** Without a caller. */
+        public Entry(long sequence, ClusterEvent event) {
+            this(sequence, event, Optional.empty());
+        }
+    }
 
     /** A state and the number of its last event; 0 when there was none. */
     record StateAt(ClusterState state, long sequence) {}

@@ -101,7 +101,7 @@ public final class JdbcEventLog implements EventLog {
             if (row.getInt(2) != JournalSerializer.IDENTIFIER) {
                 throw new UnreadablePayloadException(manifest, "unknown serializer ID %d".formatted(row.getInt(2)));
             }
-            return new Entry(sequence, codec.decodeEvent(manifest, row.getBytes(4)));
+            return codec.decodeEvent(manifest, row.getBytes(4), (event, by) -> new Entry(sequence, event, by));
         } catch (UnreadablePayloadException unreadable) {
             throw new UnreadableEventException(persistenceId, sequence, manifest, unreadable);
         }

@@ -8,8 +8,10 @@ import akka.persistence.query.PersistenceQuery;
 import akka.stream.javadsl.Source;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.PersistenceIds;
+import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
+import java.util.Optional;
 
 /** The feed from the journal of an actor system, whoever of several orchestrators writes it. Polls four times a second. */
 public final class JournalEventFeed implements EventFeed {
@@ -27,6 +29,8 @@ public final class JournalEventFeed implements EventFeed {
     }
 
     private static EventLog.Entry entry(EventEnvelope envelope) {
-        return new EventLog.Entry(envelope.sequenceNr(), (ClusterEvent) envelope.event());
+        return envelope.event() instanceof AttributedEvent(var event, var attribution)
+                ? new EventLog.Entry(envelope.sequenceNr(), event, Optional.of(attribution))
+                : new EventLog.Entry(envelope.sequenceNr(), (ClusterEvent) envelope.event());
     }
 }

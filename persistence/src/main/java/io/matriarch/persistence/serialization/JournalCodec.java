@@ -7,11 +7,14 @@ import io.matriarch.persistence.evolution.Manifest;
 import io.matriarch.persistence.evolution.SchemaEvolution;
 import io.matriarch.persistence.evolution.SchemaEvolution.Versioned;
 import io.matriarch.persistence.evolution.Upcaster;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** Events and snapshots to bytes and back. One instance serves any number of threads. */
 public final class JournalCodec {
@@ -40,6 +43,12 @@ public final class JournalCodec {
         return bytes(event);
     }
 
+    /** The same with its caller. */
+    public byte[] encode(AttributedEvent attributed) {
+        return bytes(
+                AttributedEvent.addTo(JournalJson.MAPPER.valueToTree(attributed.event()), attributed.attribution()));
+    }
+
     /** The bytes of a snapshot, to be kept with {@link #SNAPSHOT}. */
     public byte[] encode(ClusterState state) {
         return bytes(state);
@@ -51,10 +60,16 @@ public final class JournalCodec {
      * @throws UnreadablePayloadException when the manifest is unknown or no event's, or the payload is not what it promises
      */
     public ClusterEvent decodeEvent(String manifest, byte[] payload) {
+        return decodeEvent(manifest, payload, (event, _) -> event);
+    }
+
+    /** The same with its caller, if it has one. */
+    public <T> T decodeEvent(
+            String manifest, byte[] payload, BiFunction<ClusterEvent, Optional<Attribution>, T> result) {
         var versioned = toCurrent(manifest, payload);
         var type = EventManifests.type(versioned.manifest())
                 .orElseThrow(() -> new UnreadablePayloadException(manifest, "the payload is not an event"));
-        return read(manifest, versioned.json(), type);
+        return result.apply(read(manifest, versioned.json(), type), AttributedEvent.attributionIn(versioned.json()));
     }
 
     /**

@@ -22,6 +22,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
     public String manifest(Object value) {
         return switch (value) {
             case ClusterEvent event -> EventManifests.of(event).toString();
+            case AttributedEvent attributed -> manifest(attributed.event());
             case ClusterState state -> JournalCodec.SNAPSHOT.toString();
             default -> throw notOurs(value);
         };
@@ -31,6 +32,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
     public byte[] toBinary(Object value) {
         return switch (value) {
             case ClusterEvent event -> codec.encode(event);
+            case AttributedEvent attributed -> codec.encode(attributed);
             case ClusterState state -> codec.encode(state);
             default -> throw notOurs(value);
         };
@@ -40,7 +42,14 @@ public final class JournalSerializer extends SerializerWithStringManifest {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
         try {
-            return codec.isSnapshot(manifest) ? codec.decodeState(manifest, bytes) : codec.decodeEvent(manifest, bytes);
+            return codec.isSnapshot(manifest)
+                    ? codec.decodeState(manifest, bytes)
+                    : codec.decodeEvent(
+                            manifest,
+                            bytes,
+                            (event, attribution) -> attribution
+                                    .<Object>map(by -> new AttributedEvent(event, by))
+                                    .orElse(event));
         } catch (UnreadablePayloadException unreadable) {
             var translated = new NotSerializableException(unreadable.getMessage());
             translated.initCause(unreadable);
