@@ -25,6 +25,8 @@ final class GettingStartedSystemIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern BLOCK = Pattern.compile("^```(\\w*)\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
+    private static final Pattern ETCDCTL = Pattern.compile("```\n(export ETCDCTL.*?)```", Pattern.DOTALL);
+
     private static final int ORCHESTRATOR = 1;
 
     /** At 10.10.10.14, which the page does not use. */
@@ -88,6 +90,38 @@ final class GettingStartedSystemIT {
             assertThat(report.findValuesAsText("subject"))
                     .containsOnly("orchestrator", "pg-test", "etcd", "10.10.10.11", "10.10.10.12", "10.10.10.13");
         }
+    }
+
+    @Test
+    void etcdAdmitsOnlyClientsWithACertificate() throws IOException {
+        var commands = ETCDCTL.matcher(Files.readString(ROOT.resolve("docs/hosts.md")));
+        assertThat(commands.find()).isTrue();
+        var get = "etcdctl --command-timeout 3s get /pg/pg-test/leader --print-value-only";
+
+        assertThat(hosts.run(2, commands.group(1) + get).orThrow()).contains("https://10.10.10.13:2380", "pg-test-");
+        for (var without : List.of(
+                "unset ETCDCTL_CERT ETCDCTL_KEY",
+                "unset ${!ETCDCTL_C*} ETCDCTL_KEY; ETCDCTL_ENDPOINTS=http://10.10.10.11:2379")) {
+            var refused = hosts.run(2, commands.group(1) + without + "\n" + get);
+
+            assertThat(refused.exitCode()).isNotZero();
+            assertThat(refused.output()).doesNotContain("pg-test-");
+        }
+    }
+
+    @Test
+    void anOrchestratorThatHasLostItsEtcdCertificateGetsOneFromAnAgentOrFromPrepare() {
+        var remove = "sudo rm -r /var/lib/matriarch/orchestrator/data/etcd\n";
+        var healthy = "timeout 180 sh -c 'until sudo matriarch doctor >/dev/null; do sleep 1; done'";
+        var epochs = "matriarch list --output json | grep -o '\"epoch\" *: *[0-9]*'";
+        var before = type(epochs);
+
+        type("sudo systemctl stop matriarch\n" + remove + "sudo systemctl start matriarch\n" + healthy);
+        assertThat(type(remove + "sudo matriarch prepare inventory.yml"))
+                .contains("issue the etcd client certificate", "the hosts are ready; 3 steps done");
+
+        type("timeout 120 sh -c 'until [ $(matriarch list | grep -c streaming) = 2 ]; do sleep 1; done'");
+        assertThat(type(epochs)).isEqualTo(before);
     }
 
     @Test

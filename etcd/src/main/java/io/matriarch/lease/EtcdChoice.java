@@ -2,6 +2,7 @@ package io.matriarch.lease;
 
 import io.matriarch.protocol.agent.EtcdAccess;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Which etcd keeps the leases of a cluster: the orchestrator's own setting wins over the inventory's group {@code etcd}, and
@@ -9,8 +10,9 @@ import java.util.List;
  *
  * @param configured URLs of the orchestrator's setting; empty when it has none
  * @param access by what any of them lets its clients in
+ * @param prepared the certificates from {@code matriarch prepare}, used unless {@code access} has its own
  */
-public record EtcdChoice(List<String> configured, EtcdAccess access) {
+public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<EtcdClientFiles> prepared) {
 
     private static final List<String> HERE = List.of("http://127.0.0.1:2379");
 
@@ -27,6 +29,11 @@ public record EtcdChoice(List<String> configured, EtcdAccess access) {
         }
     }
 
+    /** With no certificates from {@code prepare}. */
+    public EtcdChoice(List<String> configured, EtcdAccess access) {
+        this(configured, access, Optional.empty());
+    }
+
     /** Of an etcd that talks to everybody. */
     public EtcdChoice(List<String> configured) {
         this(configured, EtcdAccess.OPEN);
@@ -37,14 +44,54 @@ public record EtcdChoice(List<String> configured, EtcdAccess access) {
         return configured.isEmpty() && declared.isEmpty();
     }
 
-    /** The endpoints for a cluster whose inventory declares {@code declared}. */
+    /**
+     * The endpoints for a cluster whose inventory declares {@code declared}.
+     *
+     * @throws java.io.UncheckedIOException as {@link #access(List)} does
+     */
     public List<String> endpoints(List<String> declared) {
+        var urls = urls(declared);
+        return access(declared).encrypts()
+                ? urls.stream().map(url -> url.replaceFirst("^http:", "https:")).toList()
+                : urls;
+    }
+
+    /** As configured or declared: {@code http} may stand for {@code https}. */
+    List<String> urls(List<String> declared) {
         if (!configured.isEmpty()) {
             return configured;
         }
-        var urls = declared.isEmpty() ? HERE : declared;
-        return access.encrypts()
-                ? urls.stream().map(url -> url.replaceFirst("^http:", "https:")).toList()
-                : urls;
+        return declared.isEmpty() ? HERE : declared;
+    }
+
+    /**
+     * The certificates and the login for that cluster's etcd.
+     *
+     * @throws java.io.UncheckedIOException if a file of {@code prepare} is unreadable
+     */
+    public EtcdAccess access(List<String> declared) {
+        return files().flatMap(files -> files.find(urls(declared)))
+                .map(found -> new EtcdAccess(found.authorities(), found.identity(), access.login()))
+                .orElse(access);
+    }
+
+    /** Reads {@link #access(List)} again for each new connection. */
+    public EtcdAdmission admission(List<String> declared) {
+        return new EtcdAdmission(access, () -> access(declared));
+    }
+
+    /**
+     * Takes over the certificates of an agent, if they are from {@code prepare} and this orchestrator has none. Otherwise a new or rebuilt
+     * orchestrator would send the agent a configuration without them, and the primary would lose its lease.
+     */
+    public void recover(List<String> declared, List<String> urlsOfAgent, EtcdAccess ofAgent) {
+        var common = urls(declared).stream()
+                .filter(url -> urlsOfAgent.contains(url.replaceFirst("^http:", "https:")))
+                .toList();
+        files().filter(_ -> !common.isEmpty()).ifPresent(files -> files.recover(common, ofAgent));
+    }
+
+    private Optional<EtcdClientFiles> files() {
+        return prepared.filter(_ -> !access.encrypts());
     }
 }

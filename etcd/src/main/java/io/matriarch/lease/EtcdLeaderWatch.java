@@ -51,8 +51,7 @@ public final class EtcdLeaderWatch implements LeaderWatch {
 
     private EtcdChannels channelsOf(List<String> declaredEndpoints) {
         return channels.computeIfAbsent(
-                choice.endpoints(declaredEndpoints),
-                endpoints -> new EtcdChannels(endpoints, new EtcdAdmission(choice.access())));
+                choice.urls(declaredEndpoints), urls -> new EtcdChannels(urls, choice.admission(declaredEndpoints)));
     }
 
     @Override

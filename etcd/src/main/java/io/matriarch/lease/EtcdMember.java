@@ -9,6 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -82,17 +83,25 @@ final class EtcdMember {
 
     private synchronized Connection connection() {
         var current = open.get();
-        var access = admission.access();
-        if (current != null && current.access.equals(access)) {
+        if (current != null && current.access.equals(admission.access())) {
             return current;
         }
-        var channel = connect(access);
-        var fresh = new Connection(channel, access, access.login().map(user -> new EtcdLogin(channel, user)));
+        var fresh = newConnection();
         open.set(fresh);
         if (current != null) {
             current.channel.shutdown();
         }
         return fresh;
+    }
+
+    private Connection newConnection() {
+        try {
+            var access = admission.forNewConnection();
+            var channel = connect(access);
+            return new Connection(channel, access, access.login().map(user -> new EtcdLogin(channel, user)));
+        } catch (UncheckedIOException | IllegalArgumentException unusable) {
+            throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
+        }
     }
 
     private ManagedChannel connect(EtcdAccess access) {
@@ -102,7 +111,8 @@ final class EtcdMember {
                 .directExecutor()
                 .disableRetry()
                 .intercept(interceptors);
-        return (endpoint.encrypted() ? builder.sslContext(EtcdEncryption.of(access)) : builder.usePlaintext()).build();
+        var encrypted = endpoint.encrypted() || access.encrypts();
+        return (encrypted ? builder.sslContext(EtcdEncryption.of(access)) : builder.usePlaintext()).build();
     }
 
     private void answered() {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -56,7 +57,7 @@ record Account(String name, Path home) {
     /** Appends whole lines. A missing file or directory is created for this user alone. */
     void append(Path file, String lines) throws IOException {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            createDirectory(file.toAbsolutePath().getParent());
+            createDirectory(file.toAbsolutePath().getParent(), "rwx------");
             own(Files.createFile(
                     file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
         }
@@ -70,11 +71,21 @@ record Account(String name, Path home) {
                 LinkOption.NOFOLLOW_LINKS);
     }
 
-    private void createDirectory(@Nullable Path directory) throws IOException {
+    /** Replaces a file at once with one for this user alone. Others may enter a new directory, as they may the server's data directory. */
+    void replace(Path file, String text) throws IOException {
+        createDirectory(file.toAbsolutePath().getParent(), "rwxr-xr-x");
+        var temporary = Files.createTempFile(file.toAbsolutePath().getParent(), ".", ".new");
+        Files.writeString(
+                temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC, LinkOption.NOFOLLOW_LINKS);
+        own(temporary);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void createDirectory(@Nullable Path directory, String permissions) throws IOException {
         if (directory != null && !Files.exists(directory)) {
-            createDirectory(directory.getParent());
+            createDirectory(directory.getParent(), permissions);
             own(Files.createDirectory(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))));
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))));
         }
     }
 

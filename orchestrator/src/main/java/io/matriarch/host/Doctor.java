@@ -89,7 +89,8 @@ public final class Doctor {
                     : Parallel.map(topology.hosts(), host -> visit(host, trust));
         }
         var surveyed = visits.stream().flatMap(visit -> visit.host().stream()).toList();
-        var findings = new ArrayList<>(new EtcdSurvey(etcd, topology).findings(surveyed));
+        var findings = new ArrayList<>(new EtcdSurvey(installation, topology)
+                .findings(surveyed, probe.clock().instant()));
         for (var visit : visits) {
             findings.addAll(visit.findings());
             visit.host().ifPresent(host -> findings.addAll(HostReport.of(installation.layout(), host, surveyed)));

@@ -31,7 +31,7 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
                             ETCD,
                             "reachable",
                             "%s is unreachable: %s".formatted(url, why),
-                            "on a new host run matriarch prepare INVENTORY; otherwise check the firewall, matriarch.etcd,"
+                            "on a new host or orchestrator run matriarch prepare INVENTORY; otherwise check the firewall, matriarch.etcd,"
                                     + " and on that host journalctl -u matriarch-etcd -u etcd"));
                 case Answering member -> {
                     answering.add(member);

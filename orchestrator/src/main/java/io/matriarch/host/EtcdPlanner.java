@@ -107,14 +107,32 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
                 ETCD_INITIAL_CLUSTER_TOKEN=matriarch
                 ETCD_AUTO_COMPACTION_MODE=periodic
                 ETCD_AUTO_COMPACTION_RETENTION=1h
-                """.formatted(
+                %s""".formatted(
                         name(member),
                         DATA_DIRECTORY,
-                        clientUrl(member),
-                        clientUrl(member),
+                        listening(clientUrl(member)),
+                        listening(clientUrl(member)),
                         peerUrl(member),
                         peerUrl(member),
-                        initialCluster());
+                        initialCluster(),
+                        encrypts() ? EtcdCertificates.SETTINGS : "");
+    }
+
+    /** A new cluster has TLS, unless an interrupted run of an earlier release has configured a member without it. */
+    private boolean encrypts() {
+        return surveyed.stream()
+                .filter(host -> host.spec().etcd().isPresent())
+                .flatMap(host -> host.facts().answer("etcd", "initial-cluster").stream())
+                .noneMatch(urls -> urls.contains("=http://"));
+    }
+
+    /** Whether this step configures a new member with TLS. */
+    static boolean enablesTls(Step step) {
+        return step instanceof Step.WriteFile(var file, var _) && file.text().contains(EtcdCertificates.SETTINGS);
+    }
+
+    private String listening(String url) {
+        return encrypts() ? url.replaceFirst("^http:", "https:") : url;
     }
 
     private String initialCluster() {
@@ -127,12 +145,13 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
         return "etcd-" + member.name().replace(':', '-');
     }
 
+    /** As the inventory declares it, with {@code http}. */
     static String clientUrl(HostSpec member) {
         return url(member, member.etcd().map(EtcdPorts::client).orElseThrow());
     }
 
-    private static String peerUrl(HostSpec member) {
-        return url(member, member.etcd().map(EtcdPorts::peer).orElseThrow());
+    private String peerUrl(HostSpec member) {
+        return listening(url(member, member.etcd().map(EtcdPorts::peer).orElseThrow()));
     }
 
     private static String url(HostSpec member, int port) {

@@ -1,27 +1,37 @@
 package io.matriarch.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.config.MatriarchConfig;
 import io.matriarch.host.EtcdStatus.Cluster;
+import io.matriarch.protocol.agent.EtcdAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Asks a member of etcd for its status over HTTP, since the quota is published only in {@code /metrics}. It only reads. */
-record EtcdProbe(MatriarchConfig.Etcd config) {
+record EtcdProbe(EtcdAccess access) {
 
-    boolean encrypts() {
-        return config.caFile().isPresent() || config.identity().isPresent();
+    private HttpCall member(String url) throws IOException {
+        return new HttpCall(
+                url, Optional.empty(), access.encrypts() ? Optional.of(EtcdTls.of(access)) : Optional.empty());
+    }
+
+    /** Empty without TLS, and if the member does not answer, which {@link #status} reports. */
+    Optional<X509Certificate> certificate(String url) {
+        try {
+            return member(url).serverCertificate("/version");
+        } catch (IOException unreachable) {
+            return Optional.empty();
+        }
     }
 
     /** @param namespaces the clusters' key prefixes, which the configured user must be able to read */
     EtcdStatus status(String url, List<String> namespaces) {
         try {
-            var member = new HttpCall(
-                    url, Optional.empty(), encrypts() ? Optional.of(EtcdTls.of(config)) : Optional.empty());
+            var member = member(url);
             var metrics = member.get("/metrics");
             if (metrics.status() != 200 || !metrics.body().contains("etcd_server_has_leader")) {
                 return new EtcdStatus.Unreachable(
@@ -54,8 +64,8 @@ record EtcdProbe(MatriarchConfig.Etcd config) {
     private Cluster cluster(HttpCall anonymous, List<String> namespaces) {
         try {
             var member = anonymous;
-            if (config.login().isPresent()) {
-                var login = config.login().get();
+            if (access.login().isPresent()) {
+                var login = access.login().get();
                 var answer = anonymous.post(
                         "/v3/auth/authenticate",
                         Map.of(

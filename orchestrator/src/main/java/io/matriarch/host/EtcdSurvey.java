@@ -1,38 +1,56 @@
 package io.matriarch.host;
 
-import io.matriarch.config.MatriarchConfig;
+import io.matriarch.host.CertificateChecks.Named;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.tls.Pem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Asks and judges every etcd that the clusters of a topology use. */
-record EtcdSurvey(MatriarchConfig.Etcd config, Topology topology) {
+record EtcdSurvey(Installation installation, Topology topology) {
 
-    /** The client URLs of each etcd, chosen as the server chooses them. */
-    private List<List<String>> groups() {
-        if (!config.endpoints().isEmpty()) {
-            return List.of(config.endpoints());
-        }
-        var scheme = new EtcdProbe(config).encrypts() ? "https:" : "http:";
-        return topology.etcdGroups().stream()
-                .map(declared -> new EtcdChoice(List.of())
-                        .endpoints(declared).stream()
-                                .map(url -> url.replaceFirst("^http:", scheme))
-                                .toList())
-                .toList();
+    /** One etcd. */
+    private record Group(List<String> urls, Optional<EtcdProbe> probe, List<EtcdStatus> statuses) {}
+
+    private List<Group> groups() {
+        var configured = installation.config().etcd().endpoints();
+        return (configured.isEmpty() ? topology.etcdGroups() : List.of(configured))
+                .stream().map(this::ask).toList();
     }
 
-    List<EtcdStatus> statuses() {
-        return groups().stream().flatMap(urls -> statuses(urls).stream()).toList();
-    }
-
-    private List<EtcdStatus> statuses(List<String> urls) {
+    /** With the URLs and certificates that the server would choose. */
+    private Group ask(List<String> declared) {
         var namespaces = topology.instances()
                 .map(instance -> instance.settings().namespace())
                 .distinct()
                 .toList();
-        return Parallel.map(urls, url -> new EtcdProbe(config).status(url, namespaces));
+        try {
+            var configured = EtcdTls.configured(installation.config().etcd());
+            var access = configured.encrypts()
+                    ? configured
+                    : new EtcdChoice(List.of(), configured, Optional.of(installation.etcdClientFiles()))
+                            .access(declared);
+            var urls = new EtcdChoice(List.of())
+                    .endpoints(declared).stream()
+                            .map(url -> access.encrypts() ? url.replaceFirst("^http:", "https:") : url)
+                            .toList();
+            var probe = new EtcdProbe(access);
+            return new Group(urls, Optional.of(probe), Parallel.map(urls, url -> probe.status(url, namespaces)));
+        } catch (IOException | UncheckedIOException unreadable) {
+            var why = String.valueOf(unreadable.getMessage());
+            var urls = new EtcdChoice(List.of()).endpoints(declared);
+            return new Group(urls, Optional.empty(), Parallel.map(urls, url -> new EtcdStatus.Unreachable(url, why)));
+        }
+    }
+
+    List<EtcdStatus> statuses() {
+        return groups().stream().flatMap(group -> group.statuses().stream()).toList();
     }
 
     static String host(String url) {
@@ -40,19 +58,42 @@ record EtcdSurvey(MatriarchConfig.Etcd config, Topology topology) {
     }
 
     /** @param hosts where a member runs on one of them, its settings count too */
-    List<Finding> findings(List<SurveyedHost> hosts) {
+    List<Finding> findings(List<SurveyedHost> hosts, Instant now) {
         var quota = topology.instances()
                 .flatMap(instance -> instance.settings().value(NamedSetting.ETCD_QUOTA).stream())
                 .reduce(0L, Math::max);
-        return groups().stream()
-                .flatMap(urls -> {
-                    var members = urls.stream().map(EtcdSurvey::host).toList();
-                    var retentions = hosts.stream()
-                            .filter(host -> members.contains(host.name()))
-                            .flatMap(host -> host.facts().answer("etcd", "retention").stream())
-                            .toList();
-                    return new EtcdChecks(statuses(urls), retentions, quota).all().stream();
-                })
-                .toList();
+        var findings = new ArrayList<Finding>();
+        for (var group : groups()) {
+            var members = group.urls().stream().map(EtcdSurvey::host).toList();
+            var retentions = hosts.stream()
+                    .filter(host -> members.contains(host.name()))
+                    .flatMap(host -> host.facts().answer("etcd", "retention").stream())
+                    .toList();
+            findings.addAll(new EtcdChecks(group.statuses(), retentions, quota).all());
+            group.probe()
+                    .ifPresent(probe ->
+                            findings.addAll(new CertificateChecks(now).all(certificates(probe, group.statuses()))));
+        }
+        return findings;
+    }
+
+    private static List<Named> certificates(EtcdProbe probe, List<EtcdStatus> statuses) {
+        var all = new ArrayList<Named>();
+        try {
+            probe.access()
+                    .identity()
+                    .map(own -> Pem.certificates(own.certificates()).getFirst())
+                    .ifPresent(client -> all.add(new Named("the client certificate", client)));
+        } catch (IllegalArgumentException damaged) {
+            // Every member is reported as unreachable, with this reason.
+            return all;
+        }
+        for (var status : statuses) {
+            if (status instanceof EtcdStatus.Answering) {
+                probe.certificate(status.url())
+                        .ifPresent(member -> all.add(new Named("the certificate of " + status.url(), member)));
+            }
+        }
+        return all;
     }
 }

@@ -8,6 +8,7 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -37,6 +38,19 @@ record HttpCall(String baseUrl, Optional<String> authorization, Optional<SSLSock
             out.write(WireJson.lenient().writeValueAsBytes(json));
         }
         return response(connection);
+    }
+
+    /** Empty without TLS. */
+    Optional<X509Certificate> serverCertificate(String path) throws IOException {
+        if (!(open(path) instanceof HttpsURLConnection connection)) {
+            return Optional.empty();
+        }
+        try {
+            connection.connect();
+            return Optional.of((X509Certificate) connection.getServerCertificates()[0]);
+        } finally {
+            connection.disconnect();
+        }
     }
 
     private HttpURLConnection open(String path) throws IOException {

@@ -3,6 +3,7 @@ package io.matriarch.host;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.ConfigReading;
 import io.matriarch.config.MatriarchConfig;
+import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.ssh.SshAccess;
 import io.matriarch.ssh.SshSettings;
 import java.io.IOException;
@@ -94,6 +95,10 @@ record Installation(MatriarchConfig config, Account account) {
                         ? path.toAbsolutePath()
                         : account.home().resolve(path))
                 .normalize();
+    }
+
+    EtcdClientFiles etcdClientFiles() {
+        return EtcdClientFiles.in(resolve(config.dataDirectory()));
     }
 
     NodeLayout layout() {

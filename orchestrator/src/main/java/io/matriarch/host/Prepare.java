@@ -3,6 +3,7 @@ package io.matriarch.host;
 import static io.matriarch.host.Installation.ORCHESTRATOR;
 
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.ssh.ShellSession;
 import io.matriarch.ssh.ShellSession.Connection;
@@ -33,6 +34,7 @@ public final class Prepare {
 
     private final Request request;
     private final Installation installation;
+    private final Topology declared;
     private final Topology topology;
     private final HostKeyTrust trust;
     private final List<Finding> findings = Collections.synchronizedList(new ArrayList<>());
@@ -62,14 +64,14 @@ public final class Prepare {
         APPLIED
     }
 
-    /** Text to append to one of the orchestrator's own files. */
-    private record LocalStep(String description, Path file, Secret text) {}
+    /** Text for one of the orchestrator's own files, which it either replaces or is appended to. */
+    private record LocalStep(String description, Path file, Secret text, boolean replaces) {}
 
     private Prepare(Request request, Installation installation, HostKeyTrust trust) {
         this.request = request;
         this.installation = installation;
         this.trust = trust;
-        var declared = Topology.of(request.inventory(), Map.of());
+        declared = Topology.of(request.inventory(), Map.of());
         topology = installation.config().etcd().endpoints().isEmpty() ? declared : declared.withoutEtcdHosts();
     }
 
@@ -98,33 +100,37 @@ public final class Prepare {
             return result(Stage.REFUSED, 0);
         }
         var newKey = present.isPresent() ? Optional.<SshKeys.NewKey>empty() : Optional.of(SshKeys.generate());
-        var plans = plan(present.orElseGet(() -> newKey.orElseThrow().publicKey()));
-        var local = new ArrayList<LocalStep>();
-        newKey.ifPresent(key -> local.add(
-                new LocalStep("create the SSH key " + ssh.identityFile(), ssh.identityFile(), key.privateKey())));
-        trust.additions().stream()
-                .sorted(Comparator.comparing(HostKeyTrust.Addition::subject))
-                .forEach(added -> local.add(new LocalStep(
-                        "record the host key of %s: %s (%s)"
-                                .formatted(added.subject(), added.key().fingerprint(), added.origin()),
-                        ssh.knownHostsFile(),
-                        new Secret(added.key().line() + "\n"))));
+        request.progress().accept("checking the hosts");
+        var jumpHost = trust.checkJumpHost();
+        if (jumpHost.isPresent()) {
+            findings.add(jumpHost.get());
+            return result(Stage.REFUSED, 0);
+        }
+        var answering = answeringEtcd();
+        var plans = plan(present.orElseGet(() -> newKey.orElseThrow().publicKey()), answering);
+        var certificates = planCertificates(plans, answering);
+        var local = localSteps(newKey.stream().toList(), certificates.clients());
+        var starts = plans.stream().map(host -> host.steps(true)).toList();
+        var phases = List.of(plans.stream().map(host -> host.steps(false)).toList(), certificates.hosts(), starts);
+        var remote = phases.stream().flatMap(List::stream).toList();
         var count = local.size()
-                + plans.stream().mapToInt(host -> host.plan().steps().size()).sum();
+                + remote.stream().mapToInt(host -> host.steps().size()).sum();
         if (Finding.anyError(findings)) {
             return result(Stage.REFUSED, count);
         }
         if (request.dryRun()) {
             local.forEach(step -> say(ORCHESTRATOR, step.description()));
-            plans.forEach(
-                    host -> host.plan().steps().forEach(step -> say(host.host().name(), step.description())));
+            remote.stream()
+                    .sorted(Comparator.comparing(host -> host.host().address()))
+                    .forEach(
+                            host -> host.steps().forEach(step -> say(host.host().name(), step.description())));
             return result(Stage.PLANNED, count);
         }
         findings.clear();
-        if (!apply(local) || !apply(plans, false) || !apply(plans, true)) {
+        if (!apply(local) || !phases.stream().allMatch(this::applyOnHosts)) {
             return result(Stage.INCOMPLETE, count);
         }
-        if (plans.stream().anyMatch(host -> !host.steps(true).isEmpty())) {
+        if (starts.stream().anyMatch(host -> !host.steps().isEmpty())) {
             awaitEtcd();
         }
         request.progress().accept("checking the result");
@@ -132,15 +138,47 @@ public final class Prepare {
         return result(Stage.APPLIED, count);
     }
 
-    private List<PreparePlan> plan(String publicKey) {
-        request.progress().accept("checking the hosts");
-        var jumpHost = trust.checkJumpHost();
-        if (jumpHost.isPresent()) {
-            findings.add(jumpHost.get());
-            return List.of();
+    private List<LocalStep> localSteps(List<SshKeys.NewKey> newKeys, Map<String, Secret> etcdClients) {
+        var ssh = installation.ssh();
+        var steps = new ArrayList<LocalStep>();
+        newKeys.forEach(key -> steps.add(new LocalStep(
+                "create the SSH key " + ssh.identityFile(), ssh.identityFile(), key.privateKey(), false)));
+        trust.additions().stream()
+                .sorted(Comparator.comparing(HostKeyTrust.Addition::subject))
+                .forEach(added -> steps.add(new LocalStep(
+                        "record the host key of %s: %s (%s)"
+                                .formatted(added.subject(), added.key().fingerprint(), added.origin()),
+                        ssh.knownHostsFile(),
+                        new Secret(added.key().line() + "\n"),
+                        false)));
+        etcdClients.forEach((url, text) -> {
+            var file = installation.etcdClientFiles().file(url);
+            var description = Files.exists(file)
+                    ? "renew the etcd client certificate %s; agents receive it when the server restarts"
+                    : "issue the etcd client certificate %s";
+            steps.add(new LocalStep(description.formatted(file), file, text, true));
+        });
+        return steps;
+    }
+
+    private EtcdCertificates.Changes planCertificates(List<PreparePlan> plans, Set<String> answering) {
+        if (Finding.anyError(findings)) {
+            return EtcdCertificates.Changes.NONE;
         }
+        var created = plans.stream()
+                .filter(host -> host.plan().steps().stream().anyMatch(EtcdPlanner::enablesTls))
+                .map(host -> host.host().spec())
+                .collect(Collectors.toSet());
+        var members =
+                new EtcdCertificateSurvey(installation, trust, findings::add).members(declared, answering, created);
+        var changes = new EtcdCertificates(request.clock().instant(), SecureChance.system())
+                .plan(members, declared.etcdHosts().size());
+        findings.addAll(changes.findings());
+        return changes;
+    }
+
+    private List<PreparePlan> plan(String publicKey, Set<String> answering) {
         var members = etcdMembers();
-        var answering = members.isEmpty() ? Set.<String>of() : answeringEtcd();
         var probe = new HostProbe(installation.layout(), Optional.of(publicKey), request.clock());
         // An etcd that answers needs nothing, and its hosts may belong to others.
         var needed = topology.hosts().stream()
@@ -155,18 +193,17 @@ public final class Prepare {
         return plans;
     }
 
-    /** The etcd that prepare sets up has no TLS and no users; with those configured, etcd is the administrator's. */
+    /** With certificates or a user in the configuration, etcd is the administrator's. */
     private List<HostSpec> etcdMembers() {
         var etcd = installation.config().etcd();
-        return new EtcdProbe(etcd).encrypts() || etcd.login().isPresent()
-                ? List.of()
-                : topology.hosts().stream()
-                        .filter(host -> host.etcd().isPresent())
-                        .toList();
+        return EtcdTls.isConfigured(etcd) || etcd.login().isPresent() ? List.of() : topology.etcdHosts();
     }
 
     private Set<String> answeringEtcd() {
-        return new EtcdSurvey(installation.config().etcd(), topology)
+        if (declared.etcdHosts().isEmpty()) {
+            return Set.of();
+        }
+        return new EtcdSurvey(installation, topology)
                 .statuses().stream()
                         .filter(EtcdStatus.Answering.class::isInstance)
                         .map(status -> EtcdSurvey.host(status.url()))
@@ -199,7 +236,11 @@ public final class Prepare {
         for (var step : steps) {
             say(ORCHESTRATOR, step.description());
             try {
-                installation.account().append(step.file(), step.text().value());
+                if (step.replaces()) {
+                    installation.account().replace(step.file(), step.text().value());
+                } else {
+                    installation.account().append(step.file(), step.text().value());
+                }
             } catch (IOException failed) {
                 findings.add(Finding.error(
                         ORCHESTRATOR,
@@ -212,15 +253,14 @@ public final class Prepare {
         return true;
     }
 
-    private boolean apply(List<PreparePlan> plans, boolean starting) {
-        var busy =
-                plans.stream().filter(host -> !host.steps(starting).isEmpty()).toList();
+    private boolean applyOnHosts(List<HostSteps> hosts) {
+        var busy = hosts.stream().filter(host -> !host.steps().isEmpty()).toList();
         Parallel.map(
                         busy,
                         host -> asRoot(
-                                host.host().spec(),
+                                host.host(),
                                 STEP_TIMEOUT,
-                                session -> apply(host.host().name(), host.steps(starting), session)))
+                                session -> apply(host.host().name(), host.steps(), session)))
                 .forEach(failure -> failure.ifPresent(findings::add));
         return !Finding.anyError(findings);
     }
@@ -228,7 +268,7 @@ public final class Prepare {
     private Optional<Finding> apply(String host, List<Step> steps, ShellSession session) {
         for (var step : steps) {
             say(host, step.description());
-            if (session.run(Resources.CHANGE, step.arguments()) instanceof Outcome.Failed(var why)) {
+            if (step.run(session) instanceof Outcome.Failed(var why)) {
                 var log =
                         step instanceof Step.InstallPackages ? " (see /var/log/matriarch-prepare.log on the host)" : "";
                 return Optional.of(Finding.error(
@@ -244,7 +284,7 @@ public final class Prepare {
     /** The final check reports an etcd that has not come up. */
     private void awaitEtcd() throws InterruptedException {
         say("etcd", "waiting for a leader");
-        var survey = new EtcdSurvey(installation.config().etcd(), topology);
+        var survey = new EtcdSurvey(installation, topology);
         var deadline = request.clock().instant().plus(ETCD_START_TIMEOUT);
         while (request.clock().instant().isBefore(deadline)
                 && !survey.statuses().stream()

@@ -39,10 +39,12 @@ record PreparePlan(SurveyedHost host, Plan plan) {
     }
 
     /** Services start only when every host is configured, so that a failure leaves no partial etcd cluster running. */
-    List<Step> steps(boolean starting) {
-        return plan.steps().stream()
-                .filter(step -> (step instanceof Step.StartUnit) == starting)
-                .toList();
+    HostSteps steps(boolean starting) {
+        return new HostSteps(
+                host.spec(),
+                plan.steps().stream()
+                        .filter(step -> (step instanceof Step.StartUnit) == starting)
+                        .toList());
     }
 
     Finding unavailable(String why) {

@@ -10,6 +10,8 @@ final class Resources {
 
     static final String PROBE = read("probe.sh");
     static final String CHANGE = read("change.sh");
+    static final String WRITE_SECRET = read("write-secret.sh");
+    static final String ETCD_CERTIFICATES = read("etcd-certificates.sh");
     static final String ETCD_UNIT = read("matriarch-etcd.service");
 
     private Resources() {}

@@ -1,7 +1,10 @@
 package io.matriarch.host;
 
 import io.matriarch.host.Finding.Severity;
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.ssh.AgentUnit.RootFile;
+import io.matriarch.ssh.ShellSession;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,6 +29,9 @@ sealed interface Step {
     /** @param essential whether the cluster does not work as declared without it */
     record WriteFile(RootFile file, boolean essential) implements Step {}
 
+    /** @param text is sent on standard input, to stay out of the host's process list */
+    record WriteSecret(String path, String group, String mode, Secret text) implements Step {}
+
     record EnableUnit(String unit) implements Step {}
 
     /** Runs after the other steps of all hosts. */
@@ -41,12 +47,20 @@ sealed interface Step {
             case AuthorizeKey(var user, var _) -> "authorize the orchestrator's SSH key for " + user;
             case CreateDirectory(var user, var path) -> "create %s, owned by %s".formatted(path, user);
             case WriteFile(var file, var _) -> "write " + file.path();
+            case WriteSecret secret -> "write " + secret.path();
             case EnableUnit(var unit) -> "enable " + unit;
             case StartUnit(var unit) -> "enable and start " + unit;
         };
     }
 
-    /** For {@code change.sh}. */
+    /** Runs the step on a host, as root. */
+    default ShellSession.Outcome run(ShellSession session) {
+        return this instanceof WriteSecret secret
+                ? session.feed(Resources.WRITE_SECRET, arguments(), secret.text())
+                : session.run(Resources.CHANGE, arguments());
+    }
+
+    /** For the step's script. */
     default List<String> arguments() {
         return switch (this) {
             case InstallPackages(var packages, var masks) ->
@@ -56,6 +70,8 @@ sealed interface Step {
             case AuthorizeKey(var user, var key) -> List.of("authorize_key", user, key);
             case CreateDirectory(var user, var path) -> List.of("create_directory", user, path);
             case WriteFile(var file, var _) -> List.of("write_file", file.path(), file.mode(), file.text());
+            case WriteSecret(var path, var group, var mode, var text) ->
+                List.of(path, group, mode, String.valueOf(text.value().getBytes(StandardCharsets.UTF_8).length));
             case EnableUnit(var unit) -> List.of("enable_unit", unit);
             case StartUnit(var unit) -> List.of("start_unit", unit);
         };
@@ -96,6 +112,12 @@ sealed interface Step {
                         file.path().startsWith("/etc/sudoers.d/") ? "sudo" : "unit",
                         file.path() + " is missing or out of date",
                         Optional.of("run matriarch prepare INVENTORY"));
+            case WriteSecret secret ->
+                Finding.error(
+                        host,
+                        "certificates",
+                        secret.path() + " is missing or out of date",
+                        "run matriarch prepare INVENTORY");
             case EnableUnit(var unit) ->
                 Finding.warning(
                         host,

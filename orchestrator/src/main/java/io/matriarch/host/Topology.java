@@ -81,6 +81,10 @@ record Topology(List<HostSpec> hosts, List<List<String>> etcdGroups) {
                 etcdGroups);
     }
 
+    List<HostSpec> etcdHosts() {
+        return hosts.stream().filter(host -> host.etcd().isPresent()).toList();
+    }
+
     Stream<Instance> instances() {
         return hosts.stream().flatMap(host -> host.instances().stream());
     }

@@ -8,6 +8,7 @@ import io.matriarch.config.ConfigWarnings;
 import io.matriarch.config.MatriarchConfig;
 import io.matriarch.http.HttpSettings;
 import io.matriarch.lease.EtcdChoice;
+import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.agent.EtcdAccess;
@@ -113,7 +114,7 @@ public final class Server {
                         agent.jar(),
                         config.node().javaHome(),
                         config.postgres().binDirectory(),
-                        etcd(config.etcd()),
+                        etcd(config.etcd(), config.dataDirectory()),
                         AGENT_START_PATIENCE,
                         agent.runtime()),
                 config.monitoring().targetsDirectory(),
@@ -137,7 +138,7 @@ public final class Server {
                 }));
     }
 
-    private static EtcdChoice etcd(MatriarchConfig.Etcd etcd) {
+    private static EtcdChoice etcd(MatriarchConfig.Etcd etcd, Path dataDirectory) {
         try {
             return new EtcdChoice(
                     etcd.endpoints(),
@@ -146,7 +147,8 @@ public final class Server {
                             etcd.identity()
                                     .map(own -> new EtcdAccess.Identity(
                                             text(own.certificateFile()), new Secret(text(own.keyFile())))),
-                            etcd.login()));
+                            etcd.login()),
+                    Optional.of(EtcdClientFiles.in(dataDirectory)));
         } catch (IllegalArgumentException unusable) {
             throw new IllegalArgumentException("matriarch.etcd: " + unusable.getMessage(), unusable);
         }

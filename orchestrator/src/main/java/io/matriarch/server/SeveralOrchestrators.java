@@ -12,7 +12,6 @@ import akka.cluster.typed.Join;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdLock;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.journal.JournalWarmup;
@@ -64,7 +63,7 @@ final class SeveralOrchestrators implements Clustering {
         this.leasePrefix = settings.etcdNamespace().replaceAll("/+$", "") + "/.orchestrators/";
         this.lock = Optional.of(etcd.configured())
                 .filter(endpoints -> !endpoints.isEmpty())
-                .map(endpoints -> new EtcdLock(endpoints, new EtcdAdmission(etcd.access()), ticker));
+                .map(endpoints -> new EtcdLock(endpoints, etcd.admission(endpoints), ticker));
         this.registry = new OrchestratorRegistry(journal);
         this.ticker = ticker;
         this.pause = pause;

@@ -60,7 +60,8 @@ final class AgentConfigs {
                 Optional.of(baselines(profile)).filter(some -> !some.isEmpty()),
                 profile.former(),
                 Optional.of(profile.paused()).filter(paused -> paused),
-                Optional.of(installation.etcd().access()).filter(access -> !access.equals(EtcdAccess.OPEN)),
+                Optional.of(installation.etcd().access(profile.settings().etcdEndpoints()))
+                        .filter(access -> !access.equals(EtcdAccess.OPEN)),
                 Optional.of(profile.handsOff()).filter(on -> on));
     }
 

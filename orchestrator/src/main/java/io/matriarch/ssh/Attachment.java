@@ -65,7 +65,13 @@ record Attachment(
     /** @param stoppedAgent until when an agent that a signal has stopped is waited for */
     Attached attach(NodeProfile profile, Deadline stoppedAgent) throws SshFailure, InterruptedException {
         if (!configs.guard().hasInspected(profile.instance())) {
-            configs.guard().inspect(profile, host.configuration());
+            var found = host.configuration();
+            found.map(HostConfiguration::config)
+                    .ifPresent(own -> own.etcdAccess()
+                            .ifPresent(access -> installation
+                                    .etcd()
+                                    .recover(profile.settings().etcdEndpoints(), own.etcdEndpoints(), access)));
+            configs.guard().inspect(profile, found);
         }
         var survey = host.survey();
         if (survey.agent().isEmpty()) {

@@ -1,6 +1,7 @@
 package io.matriarch.ssh;
 
 import io.matriarch.node.NodeConnector.Reach;
+import io.matriarch.protocol.agent.Secret;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -81,8 +82,13 @@ public final class ShellSession implements AutoCloseable {
 
     /** Runs a script with {@code sh}. The arguments are visible in the host's process list. */
     public Outcome run(String script, List<String> arguments) {
+        return feed(RUN, arguments, new Secret(script));
+    }
+
+    /** Runs a short script that reads {@code input} from its standard input, which appears in no process list. */
+    public Outcome feed(String script, List<String> arguments, Secret input) {
         try {
-            var answer = session.feed(RUN, arguments, script.getBytes(StandardCharsets.UTF_8));
+            var answer = session.feed(script, arguments, input.value().getBytes(StandardCharsets.UTF_8));
             return answer.succeeded() ? new Outcome.Succeeded(answer.stdout()) : new Outcome.Failed(answer.complaint());
         } catch (SshFailure failure) {
             return new Outcome.Failed(failure.why());

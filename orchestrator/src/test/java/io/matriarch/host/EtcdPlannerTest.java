@@ -43,8 +43,10 @@ final class EtcdPlannerTest {
         assertThat(plan.steps().get(1).arguments().getLast().lines())
                 .contains(
                         "ETCD_NAME=etcd-10.0.0.1",
-                        "ETCD_LISTEN_CLIENT_URLS=http://10.0.0.1:2379",
-                        "ETCD_INITIAL_CLUSTER=" + INITIAL_CLUSTER,
+                        "ETCD_LISTEN_CLIENT_URLS=https://10.0.0.1:2379",
+                        "ETCD_INITIAL_CLUSTER=" + INITIAL_CLUSTER.replace("http:", "https:"),
+                        "ETCD_CLIENT_CERT_AUTH=true",
+                        "ETCD_PEER_CLIENT_CERT_AUTH=true",
                         "ETCD_AUTO_COMPACTION_RETENTION=1h");
     }
 
@@ -54,6 +56,15 @@ final class EtcdPlannerTest {
         assertThat(steps(plan(Set.of(), List.of(CONFIGURED, "etcd|package|yes"), List.of())))
                 .containsExactly(
                         "write /etc/systemd/system/matriarch-etcd.service", "enable and start matriarch-etcd.service");
+    }
+
+    @Test
+    void continuesAnInterruptedBootstrapWithTheSchemeThatItBeganWith() {
+        var encrypted = CONFIGURED.replace("http:", "https:");
+
+        assertThat(plan(Set.of(), List.of(), List.of(CONFIGURED)).steps()).noneMatch(EtcdPlanner::enablesTls);
+        assertThat(plan(Set.of(), List.of(), List.of(encrypted)).steps()).anyMatch(EtcdPlanner::enablesTls);
+        assertThat(plan(Set.of(), List.of(encrypted), List.of()).findings()).isEmpty();
     }
 
     @Test
