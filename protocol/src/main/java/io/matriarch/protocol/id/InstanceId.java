@@ -3,6 +3,7 @@ package io.matriarch.protocol.id;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
+import java.util.regex.Pattern;
 
 /**
  * One PostgreSQL server: {@code ${cluster}-${seq}}. By default also the host name of its node.
@@ -11,6 +12,8 @@ import io.matriarch.protocol.Require;
  * @param seq from 0 to {@value #MOST_SEQ}, unique in the cluster
  */
 public record InstanceId(ClusterName cluster, int seq) implements Comparable<InstanceId> {
+
+    private static final Pattern SEQ = Pattern.compile("0|[1-9][0-9]{0,8}");
 
     /** What has more digits is no name that {@link #parse} reads back. */
     public static final int MOST_SEQ = 999_999_999;
@@ -34,7 +37,7 @@ public record InstanceId(ClusterName cluster, int seq) implements Comparable<Ins
     public static InstanceId parse(String text) {
         var hyphen = text.lastIndexOf('-');
         Require.that(
-                hyphen > 0 && text.substring(hyphen + 1).matches("0|[1-9][0-9]{0,8}"),
+                hyphen > 0 && SEQ.matcher(text.substring(hyphen + 1)).matches(),
                 "'%s': an instance name must be <cluster>-<seq>, such as pg-test-1",
                 text);
         return new InstanceId(new ClusterName(text.substring(0, hyphen)), Integer.parseInt(text.substring(hyphen + 1)));

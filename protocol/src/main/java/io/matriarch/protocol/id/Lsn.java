@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * A position in the write-ahead log: an unsigned 64-bit byte offset, written {@code 16/B374D848}.
@@ -12,6 +13,8 @@ import java.util.Locale;
  * @see <a href="https://www.postgresql.org/docs/15/datatype-pg-lsn.html">pg_lsn</a>
  */
 public record Lsn(long value) implements Comparable<Lsn> {
+
+    private static final Pattern TEXT = Pattern.compile("[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}");
 
     public static final Lsn ZERO = new Lsn(0);
 
@@ -23,9 +26,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
     @JsonCreator
     public static Lsn parse(String text) {
         Require.that(
-                text.matches("[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}"),
-                "'%s' is not a valid LSN; expected a value such as 16/B374D848",
-                text);
+                TEXT.matcher(text).matches(), "'%s' is not a valid LSN; expected a value such as 16/B374D848", text);
         var slash = text.indexOf('/');
         var high = Long.parseLong(text.substring(0, slash), 16);
         var low = Long.parseLong(text.substring(slash + 1), 16);

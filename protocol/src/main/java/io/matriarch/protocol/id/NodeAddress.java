@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.regex.Pattern;
 
 /**
  * A node: identified by its primary IP address, an IPv4 or IPv6 literal. Never a host name, never looked up.
@@ -13,13 +14,15 @@ import java.net.InetAddress;
  */
 public record NodeAddress(@JsonValue String value) implements Comparable<NodeAddress> {
 
+    private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
+
     @JsonCreator
     public NodeAddress {
         Require.that(isLiteral(value), "'%s': a node address must be an IP address, such as 10.10.10.11", value);
     }
 
     private static boolean isLiteral(String text) {
-        if (!text.contains(":") && !text.matches("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}")) {
+        if (!text.contains(":") && !IPV4.matcher(text).matches()) {
             return false;
         }
         try {

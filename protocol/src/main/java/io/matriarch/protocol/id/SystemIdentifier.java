@@ -3,6 +3,7 @@ package io.matriarch.protocol.id;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
+import java.util.regex.Pattern;
 
 /**
  * What initdb wrote into {@code pg_control}: two data directories with different ones never belong together.
@@ -11,9 +12,11 @@ import io.matriarch.protocol.Require;
  */
 public record SystemIdentifier(@JsonValue String value) {
 
+    private static final Pattern DIGITS = Pattern.compile("[0-9]{1,20}");
+
     @JsonCreator
     public SystemIdentifier {
-        Require.that(value.matches("[0-9]{1,20}"), "'%s': a system identifier must be a number", value);
+        Require.that(DIGITS.matcher(value).matches(), "'%s': a system identifier must be a number", value);
     }
 
     @Override
