@@ -29,6 +29,9 @@ final class ApplyCommand extends ChangeCommand {
     private static final Duration REPAIR = Duration.ofSeconds(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
+    /** About 100 clusters. Smaller inventories are sent in the form that older servers accept too. */
+    private static final int LARGE_CHARACTERS = 32 << 10;
+
     @Parameters(index = "0", paramLabel = "FILE", description = "Inventory file (YAML).")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Path file;
@@ -65,14 +68,29 @@ final class ApplyCommand extends ChangeCommand {
                 Optional.of(dryRun),
                 Optional.of(NamedFiles.of(file, text)),
                 Optional.of(strict).filter(on -> on));
-        var plan = server.post(Paths.APPLY, request, ApplyBody.class);
-        PlanStory.lines(plan).forEach(shell()::say);
+        var plan = apply(server, request);
         if (dryRun) {
             shell().say("dry run: nothing was changed");
         } else if (!noWait && !plan.clusters().isEmpty()) {
             await(server, request, plan);
         }
         return ExitCode.DONE;
+    }
+
+    /** Prints the plan. A large inventory is applied in as many requests as the server needs. */
+    private ApplyBody apply(ServerClient server, ApplyRequest request) {
+        var first = !dryRun && request.text().length() > LARGE_CHARACTERS ? request.continuingAfter("") : request;
+        var plan = server.post(Paths.APPLY, first, ApplyBody.class);
+        PlanStory.lines(plan).forEach(shell()::say);
+        while (plan.continueAfter().isPresent()) {
+            var applied =
+                    plan.clusters().stream().filter(cluster -> cluster.answer().isPresent());
+            shell().say("%d of %d clusters are applied"
+                    .formatted(applied.count(), plan.clusters().size()));
+            var next = request.continuingAfter(plan.continueAfter().get());
+            plan = plan.continuedBy(server.post(Paths.APPLY, next, ApplyBody.class));
+        }
+        return plan;
     }
 
     private void await(ServerClient server, ApplyRequest request, ApplyBody plan) {

@@ -44,6 +44,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -403,6 +405,36 @@ class CommandLineTest {
         assertThat(result.out())
                 .contains("11 of 12 instances are ready; pg-n12-1 is connecting", "12 of 12 instances are ready")
                 .doesNotContain("pg-n1-1  leader running");
+    }
+
+    @Test
+    void appliesEachClusterOfAHugeInventoryOnceInSeveralRequestsIfTheServerIsSlow() throws Exception {
+        var text = new StringBuilder("all:\n  children:\n");
+        var names = IntStream.range(100, 500).mapToObj(i -> "pg-n" + i).toList();
+        for (var i = 0; i < names.size(); i++) {
+            text.append(
+                    "    %s: { hosts: { 127.1.%d.%d: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: %1$s } }\n"
+                            .formatted(names.get(i), i / 200, i % 200 + 1));
+        }
+        var applied = Collections.synchronizedList(new ArrayList<String>());
+        api.clusters.react((name, _) -> {
+            applied.add(name.value());
+            api.now = START.plusMillis(200L * applied.size());
+            return api.clusters.accepted(
+                    name,
+                    null,
+                    new ClusterRegistered(name, io.matriarch.protocol.spec.ClusterSettings.defaults(), START));
+        });
+
+        var result = matriarch(
+                "apply",
+                "--no-wait",
+                Files.writeString(directory.resolve("huge.yml"), text).toString());
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out().lines().filter(line -> line.endsWith("clusters are applied")))
+                .containsExactly("150 of 400 clusters are applied", "300 of 400 clusters are applied");
+        assertThat(applied).isEqualTo(names);
     }
 
     @Test

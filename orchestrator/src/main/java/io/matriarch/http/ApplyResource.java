@@ -32,6 +32,8 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,6 +57,9 @@ final class ApplyResource {
 
     /** Each waits for the journal. More would only queue there, ahead of the decisions of running clusters, until they time out. */
     private static final int COMMANDS_AT_ONCE = 16;
+
+    /** After this, a part of an inventory takes no further cluster. With the timeout of the last command it is within that of a request. */
+    private static final Duration PART = Duration.ofSeconds(30);
 
     /** Each waits for a primary, for up to 5 s. */
     private static final int DRIFT_CHECKS_AT_ONCE = 128;
@@ -81,14 +86,16 @@ final class ApplyResource {
         var request = Bodies.read(call.allowing(), ApplyRequest.class);
         var dryRun = request.dryRun().orElse(false);
         var by = call.attribution();
+        var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
+        var after = request.after().orElse("");
         return journal.async(() -> read(request))
                 .thenCompose(inventory -> gateway.all()
                         .thenApply(views -> ApplyScope.checked(call.caller(), inventory, views))
-                        .thenCompose(views -> drifts(inventory, views)
+                        .thenCompose(views -> drifts(inventory, after.isEmpty() ? views : List.of())
                                 .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts))))
                         .thenCompose(draft -> dryRun
-                                ? CompletableFuture.completedStage(draft.body(true, new TreeMap<>()))
-                                : carryOut(draft, by)))
+                                ? CompletableFuture.completedStage(draft.body(true, new TreeMap<>(), Optional.empty()))
+                                : carryOut(draft, by, after, until)))
                 .thenApply(body -> Answers.json(isUnderWay(body) ? 202 : 200, body));
     }
 
@@ -214,10 +221,19 @@ final class ApplyResource {
                 error.rule());
     }
 
-    private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by) {
-        return journal.async(() -> kept(draft))
-                .thenCompose(specs -> Bounded.map(specs, COMMANDS_AT_ONCE, spec -> command(spec, by)))
-                .thenApply(told -> draft.body(false, answers(told, by)));
+    private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by, String after, Instant until) {
+        return journal.async(() -> kept(draft, after))
+                .thenCompose(specs -> Bounded.map(
+                                specs,
+                                COMMANDS_AT_ONCE,
+                                () -> clock.instant().isBefore(until),
+                                spec -> command(spec, by))
+                        .thenApply(told -> draft.body(
+                                false,
+                                answers(told, by),
+                                told.size() < specs.size()
+                                        ? Optional.of(told.getLast().cluster().value())
+                                        : Optional.empty())));
     }
 
     private CompletionStage<Told> command(ClusterSpec spec, Attribution by) {
@@ -226,8 +242,10 @@ final class ApplyResource {
     }
 
     /** Keeps the secrets and returns what may be journaled. */
-    private List<ClusterSpec> kept(Draft draft) {
-        var clusters = draft.inventory().clusters().values();
+    private List<ClusterSpec> kept(Draft draft, String after) {
+        var clusters = draft.inventory().clusters().values().stream()
+                .filter(declared -> declared.spec().name().value().compareTo(after) > 0)
+                .toList();
         clusters.forEach(
                 declared -> secrets.begin(declared, journal.last(declared.spec().name())));
         return clusters.stream()
@@ -279,7 +297,7 @@ final class ApplyResource {
             SortedMap<NodeAddress, ClusterName> owners,
             Optional<ApplyBody.Notice> withoutEtcd) {
 
-        ApplyBody body(boolean dryRun, SortedMap<ClusterName, AnswerBody> answers) {
+        ApplyBody body(boolean dryRun, SortedMap<ClusterName, AnswerBody> answers, Optional<String> continueAfter) {
             var steps = steps();
             return new ApplyBody(
                     inventory.file(),
@@ -292,7 +310,8 @@ final class ApplyResource {
                             .toList(),
                     inventory.clusters().values().stream()
                             .map(declared -> cluster(declared, answers))
-                            .toList());
+                            .toList(),
+                    continueAfter);
         }
 
         private List<ApplyBody.Step> steps() {

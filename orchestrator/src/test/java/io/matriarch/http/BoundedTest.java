@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,21 @@ class BoundedTest {
         begun.get(1).complete("b");
 
         assertThat(all.toCompletableFuture().exceptionNow()).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void beginsNoFurtherRequestOnceItIsToStop() {
+        var goesOn = new AtomicBoolean(true);
+        var all = Bounded.map(List.of(1, 2, 3, 4, 5), 2, goesOn::get, this::begin);
+
+        begun.get(1).complete("b");
+        goesOn.set(false);
+        begun.get(2).complete("c");
+        goesOn.set(true);
+        assertThat(all).isNotDone();
+        begun.get(0).complete("a");
+
+        assertThat(all).isCompletedWithValue(List.of("a", "b", "c"));
     }
 
     @Test

@@ -55,7 +55,7 @@ public final class TestApi implements AutoCloseable {
     private final IdempotencyKeys keys;
     public final MemorySecrets secrets = new MemorySecrets();
     public volatile boolean ready = true;
-    volatile Instant now = START;
+    public volatile Instant now = START;
     /** What a backup of the journal consists of. */
     public volatile BackupFile.Source journal = _ -> {};
 

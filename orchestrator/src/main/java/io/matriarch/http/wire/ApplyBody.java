@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.spec.ClusterSettings;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,10 +15,17 @@ import java.util.Optional;
  * @param changes whether anything is, or would be, changed
  * @param steps in the order in which they are done
  * @param notices what was read and kept and is worth a word
- * @param clusters every cluster of the file; with {@code answer} unless this is a dry run
+ * @param clusters every cluster of the file; with {@code answer} unless this is a dry run or another part has the cluster
+ * @param continueAfter the {@code after} of the next request, if clusters remain to be applied
  */
 public record ApplyBody(
-        String file, boolean dryRun, boolean changes, List<Step> steps, List<Notice> notices, List<Cluster> clusters) {
+        String file,
+        boolean dryRun,
+        boolean changes,
+        List<Step> steps,
+        List<Notice> notices,
+        List<Cluster> clusters,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> continueAfter) {
 
     /** The kind of a step that repairs what was changed by hand. */
     public static final String REPAIR = "repair";
@@ -26,6 +34,27 @@ public record ApplyBody(
         steps = List.copyOf(steps);
         notices = List.copyOf(notices);
         clusters = List.copyOf(clusters);
+    }
+
+    /** With no cluster remaining. */
+    public ApplyBody(
+            String file,
+            boolean dryRun,
+            boolean changes,
+            List<Step> steps,
+            List<Notice> notices,
+            List<Cluster> clusters) {
+        this(file, dryRun, changes, steps, notices, clusters, Optional.empty());
+    }
+
+    /** This plan with the answers of the next part too. */
+    public ApplyBody continuedBy(ApplyBody next) {
+        var all = new LinkedHashMap<String, Cluster>();
+        clusters.forEach(cluster -> all.put(cluster.name(), cluster));
+        next.clusters().stream()
+                .filter(cluster -> cluster.answer().isPresent())
+                .forEach(cluster -> all.put(cluster.name(), cluster));
+        return new ApplyBody(file, dryRun, changes, steps, notices, List.copyOf(all.values()), next.continueAfter());
     }
 
     /** The sentences of what was changed by hand, and is or would be repaired. */

@@ -13,13 +13,25 @@ import java.util.SortedMap;
  * @param dryRun only say what would be done; no when absent
  * @param files texts of the files that it names ({@code baseline}), by those names
  * @param strict refuse an inventory with an unknown key; no when absent
+ * @param after lets the server apply a part of the clusters: only those whose names sort after this, the empty string at first
  */
 public record ApplyRequest(
         @JsonProperty(required = true) String file,
         @JsonProperty(required = true) String text,
         Optional<Boolean> dryRun,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> files,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> after) {
+
+    /** For all clusters at once. */
+    public ApplyRequest(
+            String file,
+            String text,
+            Optional<Boolean> dryRun,
+            Optional<SortedMap<String, String>> files,
+            Optional<Boolean> strict) {
+        this(file, text, dryRun, files, strict, Optional.empty());
+    }
 
     /** Not strict. */
     public ApplyRequest(String file, String text, Optional<Boolean> dryRun, Optional<SortedMap<String, String>> files) {
@@ -29,6 +41,11 @@ public record ApplyRequest(
     /** The same question without the wish that anything be done. */
     public ApplyRequest asDryRun() {
         return new ApplyRequest(file, text, Optional.of(true), files, strict);
+    }
+
+    /** The request for the next part of the clusters. */
+    public ApplyRequest continuingAfter(String cluster) {
+        return new ApplyRequest(file, text, dryRun, files, strict, Optional.of(cluster));
     }
 
     @Override
