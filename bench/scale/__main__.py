@@ -29,7 +29,7 @@ Measures apply, idle cost, list, an overload, a restart and a storm of lost prim
 Fails if a healthy cluster changes its primary. All addresses are on loopback, in a network namespace. Needs root."""
 EXAMPLES = """\
 examples:
-  bench/fleet
+  bench/fleet --rto 150
   bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
 
 
@@ -43,6 +43,7 @@ def options() -> argparse.Namespace:
     closed = "clusters in the run with closed SSH ports; 0 skips it (default 1000)"
     add("--unreachable", type=at_least(0), default=1000, metavar="N", help=closed)
     add("--storm", type=at_least(1), default=100, metavar="N", help="primaries lost at once (default 100)")
+    add("--rto", type=at_least(9), default=30, metavar="SECONDS", help="pg_rto of the stand-ins (default 30)")
     add("--idle", type=at_least(1), default=10, metavar="SECONDS", help="settling time, and CPU sample (default 10)")
     add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
     out = "figures as JSON; logs go to a directory beside it"
@@ -71,7 +72,8 @@ def ssh_server_libraries() -> Path:
 def measure(product: Path, libraries: Path, asked: argparse.Namespace, clusters: int, reachable: bool) -> Run:
     name = f"{clusters}" if reachable else f"{clusters}-unreachable"
     directory = product.with_name(name)
-    settings = {"clusters": clusters, "reachable": reachable, "storm": asked.storm, "idle": asked.idle}
+    settings = {"clusters": clusters, "reachable": reachable, "rto": asked.rto}
+    settings |= {"storm": asked.storm, "idle": asked.idle}
     directory.mkdir()
     namespaces = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--fork", "--kill-child"]
     scenario = [sys.executable, "-sPB", "-m", "scale.scenario", str(product), str(libraries), str(directory)]

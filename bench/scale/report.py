@@ -22,7 +22,7 @@ ROWS = {
     "storm_size": "storm: primaries lost",
     "quorum_decided_s": "storm: last failover decided, quorum mode, s",
     "quorum_completed_s": "storm: last failover completed, quorum mode, s",
-    "async_decided_s": "storm: last failover decided, async mode (10 s lease), s",
+    "async_decided_s": "storm: last failover decided, async mode, s",
     "async_completed_s": "storm: last failover completed, async mode, s",
     "load_average": "highest load average of the machine",
 }
@@ -32,12 +32,13 @@ ROWS = {
 class Run:
     clusters: int
     reachable: bool
+    rto_s: int = 30
     figures: dict[str, float] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
 
     @property
     def title(self) -> str:
-        return f"{self.clusters:,} clusters" + ("" if self.reachable else ", hosts unreachable")
+        return f"{self.clusters:,} clusters, `pg_rto` {self.rto_s}" + ("" if self.reachable else ", hosts unreachable")
 
 
 def is_healthy(cluster: Mapping[str, Any], lost: Collection[str] = ()) -> bool:

@@ -19,7 +19,7 @@ from scale.fleet import REAL, Cluster
 from scale.report import Run
 from scale.servers import Servers, fetch, get
 
-TIMEOUT_S = 180
+TIMEOUT_S = 420
 PAUSE_S = 8  # longer than an agent may be silent
 THROTTLED_S = 12  # longer than a lease
 
@@ -74,7 +74,7 @@ class Scenario:
 
     def build(self) -> None:
         self.servers.write_aot_cache()
-        self.servers.prepare(self.clusters)
+        self.servers.prepare(self.clusters, self.run.rto_s)
         if self.run.reachable:
             self.servers.start_stand_ins()
         self.orchestrator = self.servers.start_orchestrator()
@@ -176,7 +176,7 @@ def timed(action: Callable[[], object]) -> float:
 
 def main(product: str, libraries: str, directory: str, settings: str) -> None:
     asked = json.loads(settings)
-    run = Run(asked["clusters"], asked["reachable"])
+    run = Run(asked["clusters"], asked["reachable"], asked["rto"])
     try:
         Scenario(Servers(Path(product), Path(libraries), Path(directory)), run, asked["storm"], asked["idle"]).play()
     except (LabError, OSError, subprocess.CalledProcessError) as error:

@@ -18,7 +18,7 @@ from scale.fleet import REAL, STAND_IN_PORT, Cluster
 
 API = "http://127.0.0.1:7400"
 ETCD_PORT = 2379
-HEAP = "-Xmx1400m -Xmn128m"  # leaves room for threads and code in 2 GiB
+JVM = "-Xmx2g -Xmn256m -XX:TieredStopAtLevel=1"  # as docs/fleet.md recommends for one core
 
 
 def listens(address: str, port: int) -> bool:
@@ -77,7 +77,7 @@ class Servers:
         if not wait_until(lambda: listens(address, port), 120):
             raise LabError(f"{name} does not listen: {last_lines((self.directory / f'{name}.log').read_text())}")
 
-    def prepare(self, clusters: Sequence[Cluster]) -> None:
+    def prepare(self, clusters: Sequence[Cluster], rto_s: int) -> None:
         """Writes keys and configuration, and starts etcd and the real cluster's sshd."""
         here = self.directory
         (here / "nodes").mkdir()
@@ -87,7 +87,8 @@ class Servers:
         host_key = " ".join((here / "hostkey.pub").read_text().split()[:2])
         (here / "known_hosts").write_text(fleet.known_hosts(clusters, host_key))
         (here / "real.yml").write_text(fleet.inventory([REAL], ["pg_parameters: { shared_buffers: 64MB }"]))
-        (here / "fleet.yml").write_text(fleet.inventory(clusters, [f"ansible_port: {STAND_IN_PORT}"]))
+        variables = [f"ansible_port: {STAND_IN_PORT}", f"pg_rto: {rto_s}"]
+        (here / "fleet.yml").write_text(fleet.inventory(clusters, variables))
         (here / "matriarch.conf").write_text(f"""\
 matriarch.data-directory = "{here}/server"
 matriarch.journal.url = "jdbc:h2:file:{here}/server/journal"
@@ -149,9 +150,9 @@ matriarch.node.base-directory = "{here}/nodes"
         self.counters([cluster.primary for cluster in clusters])
 
     def start_orchestrator(self) -> subprocess.Popen[bytes]:
-        command = ["taskset", "--cpu-list", str(self.core), str(self.product / "matriarch"), "server"]
-        command += ["--config", str(self.directory / "matriarch.conf")]
-        server = self.start("server", *command, java_options=f"{HEAP} {os.environ.get('JAVA_OPTS', '')}")
+        command = ["taskset", "--cpu-list", str(self.core), "chrt", "--batch", "0"]
+        command += [str(self.product / "matriarch"), "server", "--config", str(self.directory / "matriarch.conf")]
+        server = self.start("server", *command, java_options=f"{JVM} {os.environ.get('JAVA_OPTS', '')}")
         if not wait_until(lambda: server.poll() is not None or is_ready(), 180, 0.25) or server.poll() is not None:
             raise LabError(f"the orchestrator is not ready: {last_lines((self.directory / 'server.log').read_text())}")
         return server

@@ -48,7 +48,7 @@ class VerdictTest(unittest.TestCase):
         self.assertEqual(
             report.table(runs).splitlines(),
             [
-                "|  | 100 clusters | 1,000 clusters, hosts unreachable |",
+                "|  | 100 clusters, `pg_rto` 30 | 1,000 clusters, `pg_rto` 30, hosts unreachable |",
                 "| --- | --: | --: |",
                 "| threads | 400 |  |",
                 "| `matriarch list`, s | 0.46 |  |",
