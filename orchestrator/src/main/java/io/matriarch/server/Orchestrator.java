@@ -2,6 +2,7 @@ package io.matriarch.server;
 
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
+import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
@@ -98,7 +99,8 @@ public final class Orchestrator implements AutoCloseable {
         var connector =
                 keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
         var clustering = keep(Clustering.of(settings, journal));
-        var system = startAkka(settings, journal, clustering);
+        var peerTls = PeerTls.setup(authority, secrets, settings.remoteHost(), SecureChance.system());
+        var system = startAkka(settings, journal, clustering, peerTls);
         var chance = RandomGenerator.of("L64X128MixRandom");
         var surroundings = new Surroundings(
                 connector,
@@ -159,7 +161,8 @@ public final class Orchestrator implements AutoCloseable {
                         blocking);
     }
 
-    private ActorSystem<Void> startAkka(OrchestratorSettings settings, JournalDatabase journal, Clustering clustering) {
+    private ActorSystem<Void> startAkka(
+            OrchestratorSettings settings, JournalDatabase journal, Clustering clustering, Setup peerTls) {
         // The libraries' own defaults come last: they would hide what the journal says of itself.
         var config = clustering
                 .akkaConfig()
@@ -168,7 +171,8 @@ public final class Orchestrator implements AutoCloseable {
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve();
         var system = createAkka(
-                settings, clustering.addTo(ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup())));
+                settings,
+                clustering.addTo(ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup(), peerTls)));
         parts.push(() -> {
             system.terminate();
             await(system.getWhenTerminated(), "the actor system did not stop");
