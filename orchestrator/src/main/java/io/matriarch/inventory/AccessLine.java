@@ -20,7 +20,7 @@ final class AccessLine {
     static final String RULE =
             "a pg_hba.conf line must have a type, databases, users, a network (unless the type is local) and one"
                     + " of the methods trust, reject, scram-sha-256, md5, password, ident, peer, cert, pam, gss, ldap"
-                    + " (without a password option)";
+                    + " (without a password option; an option's value with a comma, # or backslash needs double quotes)";
 
     private static final List<String> TYPES =
             List.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
@@ -28,7 +28,10 @@ final class AccessLine {
     private static final Pattern WORD =
             Pattern.compile("[a-z]*=\"[^\"\\p{Cntrl}]*\"|\"[^\"\\p{Cntrl}]*\"(,\\S+)?|[^\\s\"]+");
     private static final Pattern NAMES =
-            Pattern.compile("(\\+?(\"[^\"@]+\"|[\\w$.-]+))(,\\+?(\"[^\"@]+\"|[\\w$.-]+))*");
+            Pattern.compile("(\\+?(\"[^\"@\\p{Cntrl}]+\"|[\\w$.-]+))(,\\+?(\"[^\"@\\p{Cntrl}]+\"|[\\w$.-]+))*");
+
+    /** Outside quotes a comma ends a value, # starts a comment, and a backslash at the end continues the line. */
+    private static final Pattern OPTION = Pattern.compile("[a-z]+=(\"[^\"]*\"|[^\",#]*(?<!\\\\))");
 
     private AccessLine() {}
 
@@ -93,7 +96,7 @@ final class AccessLine {
                                 && Stream.of("ident", "peer", "cert", "gss").anyMatch(method::equals))
                         || (option.matches("pamservice=[\\w-]+") && method.equals("pam"))
                         || (option.matches("krb_realm=[\\w.-]+") && method.equals("gss"))
-                        || method.equals("ldap");
+                        || (method.equals("ldap") && OPTION.matcher(option).matches());
         };
     }
 

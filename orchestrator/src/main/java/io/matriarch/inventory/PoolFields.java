@@ -1,11 +1,13 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,6 +32,11 @@ final class PoolFields {
 
     private static final String MODE_RULE = "the pool mode must be transaction, session or statement";
 
+    private static final String CONSOLE = "pgbouncer";
+
+    /** Of PgBouncer 1.18, in which a double quote counts twice. */
+    private static final int LONGEST_PASSWORD_BYTES = 2047;
+
     private final TypedReader reader;
     private final RecordFields fields;
 
@@ -39,9 +46,10 @@ final class PoolFields {
     }
 
     /** Absent where it is not behind the pooler. */
-    Optional<PooledUser> user(RoleName name) {
+    Optional<PooledUser> user(RoleName name, Secret password) {
         var user = new PooledUser(name, mode(), number("pool_connlimit"));
         return isPooled(user.mode().isEmpty() && user.most().isEmpty() ? "" : name.value())
+                        && canHold(reader, fields.value(), password)
                 ? Optional.of(user)
                 : Optional.empty();
     }
@@ -60,7 +68,28 @@ final class PoolFields {
                 number("pool_reserve", "pool_size_reserve"),
                 number("pool_connlimit", "pool_max_db_conn"),
                 fields.given("pool_auth_user").flatMap(at -> asker(at, users)));
+        if (name.value().equals(CONSOLE) && fields.flag("pgbouncer", true)) {
+            reader.findings()
+                    .adjusted(
+                            fields.value(),
+                            "PgBouncer reserves this name; the database is not available through PgBouncer");
+            return Optional.empty();
+        }
         return isPooled(name.value()) ? Optional.of(database) : Optional.empty();
+    }
+
+    /** PgBouncer stops reading its auth_file at a password that is too long, and so loses the users after it. */
+    static boolean canHold(TypedReader reader, Value at, Secret password) {
+        var fits = password.value().replace("\"", "\"\"").getBytes(StandardCharsets.UTF_8).length
+                <= LONGEST_PASSWORD_BYTES;
+        if (!fits) {
+            reader.findings()
+                    .adjusted(
+                            at,
+                            "PgBouncer supports passwords of up to %d bytes; this role cannot connect through PgBouncer"
+                                    .formatted(LONGEST_PASSWORD_BYTES));
+        }
+        return fits;
     }
 
     private Optional<RoleName> asker(Value at, List<RoleName> users) {

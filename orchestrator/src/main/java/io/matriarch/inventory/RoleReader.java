@@ -190,7 +190,9 @@ final class RoleReader {
     private void account(KnownAccount account) {
         password(account.usual().name(), account.password()).ifPresent(secret -> {
             passwords.put(account.usual().name(), secret);
-            pooled.add(new PooledUser(account.usual().name(), Optional.empty(), Optional.empty()));
+            if (PoolFields.canHold(reader, account.password(), secret)) {
+                pooled.add(new PooledUser(account.usual().name(), Optional.empty(), Optional.empty()));
+            }
             roles.add(account.usual());
         });
     }
@@ -204,7 +206,7 @@ final class RoleReader {
                 .flatMap(at -> password(name, at));
         password.ifPresent(secret -> passwords.put(name, secret));
         new PoolFields(reader, fields)
-                .user(name)
+                .user(name, password.orElse(new Secret("")))
                 .filter(_ -> password.isPresent() && fields.flag("login", true))
                 .ifPresent(pooled::add);
         var memberships = memberships(name, fields, declared);

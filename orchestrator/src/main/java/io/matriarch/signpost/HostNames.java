@@ -43,20 +43,26 @@ final class HostNames {
                 .flatMap(cluster -> cluster.settings().around().names().orElse(List.of()).stream())
                 .flatMap(line -> line.names().stream()
                         .filter(name -> !ours.contains(plain(name)))
-                        .map(name -> "%s %s%n".formatted(line.address(), name)))
+                        .map(name -> "%s %s%n".formatted(line.address(), plain(name))))
                 .distinct()
                 .collect(Collectors.joining());
     }
 
-    /** DNS does not tell them apart by case. */
+    /** DNS does not tell them apart by case, and dnsmasq applies the stricter rules of IDNA to a name with a capital letter. */
     private static String plain(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
 
     private static String line(NodeAddress address, Stream<?> names, DnsSpec dns) {
         return names.flatMap(name -> dns.suffix().isEmpty() ? Stream.of(name) : Stream.of(name + dns.suffix(), name))
-                .map(Object::toString)
+                .map(name -> plain(name.toString()))
+                .filter(HostNames::fitsDns)
                 .collect(Collectors.joining(" ", address + " ", "\n"));
+    }
+
+    /** The lengths of RFC 1035, 2.3.4, which a cluster's name, a service's and a suffix may exceed together. */
+    private static boolean fitsDns(String name) {
+        return name.length() <= 253 && Stream.of(name.split("\\.")).allMatch(label -> label.length() <= 63);
     }
 
     /** Without HAProxy nobody opens the ports of services. */

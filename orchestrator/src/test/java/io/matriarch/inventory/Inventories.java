@@ -43,6 +43,11 @@ public final class Inventories {
         };
     }
 
+    /** Whether {@link #orders} can have these variables. */
+    public static boolean accepts(String... variables) {
+        return InventoryParser.parse(FILE, ordersWith(variables), Map.of()) instanceof Accepted;
+    }
+
     public static DeclaredCluster orders(String... variables) {
         return cluster(accepted(ordersWith(variables)), "orders");
     }

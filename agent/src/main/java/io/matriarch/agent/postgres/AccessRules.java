@@ -98,7 +98,8 @@ public record AccessRules(
                 .forEach(line -> rules.addAll(rules(line)));
         rules.add(rule("host", "replication,all", replicator.value(), "all", "reject"));
         declared.rules().stream().filter(this::holds).forEach(one -> {
-            rules.add("# " + (one.title().isEmpty() ? "Declared." : one.title()));
+            // A backslash at its end would continue the comment on the line of the first rule.
+            rules.add("# " + (one.title().isEmpty() ? "Declared." : one.title().replaceFirst("\\\\+$", "")));
             one.lines().forEach(line -> rules.addAll(rules(line)));
         });
         rules.add("# Everybody else, with a password.");

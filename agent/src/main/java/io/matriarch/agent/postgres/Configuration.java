@@ -94,7 +94,7 @@ record Configuration(
     /** A parameter of our own: the server tells by it which declaration it has read. */
     static final String MARK = "matriarch.parameters";
 
-    private static final Pattern LINE = Pattern.compile("([a-z0-9_$.]+) = ('.*')");
+    private static final Pattern LINE = Pattern.compile("([a-z0-9_$.]+) = ('.*')", Pattern.DOTALL);
 
     private static final String UPSTREAM_MARK = "# standby of ";
     private static final String AS_PRIMARY = " primary";

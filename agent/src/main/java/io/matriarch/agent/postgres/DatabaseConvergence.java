@@ -68,10 +68,14 @@ final class DatabaseConvergence {
                         FROM pg_catalog.pg_database d JOIN pg_catalog.pg_tablespace t ON t.oid = d.dattablespace
                         """)) {
             while (rows.next()) {
+                var name = CatalogNames.database(rows.getString(1));
+                if (name.isEmpty()) {
+                    continue;
+                }
                 databases.put(
-                        new DatabaseName(rows.getString(1)),
+                        name.get(),
                         new Present(
-                                new RoleName(rows.getString(2)),
+                                CatalogNames.role(rows.getString(2)),
                                 rows.getInt(3),
                                 rows.getBoolean(4),
                                 names(rows.getArray(8)),
@@ -89,7 +93,7 @@ final class DatabaseConvergence {
     private static List<RoleName> names(Array array) throws SQLException {
         var names = new ArrayList<RoleName>();
         for (var name : (Object[]) array.getArray()) {
-            names.add(new RoleName(name.toString()));
+            names.add(CatalogNames.role(name.toString()));
         }
         return names;
     }
@@ -147,7 +151,8 @@ final class DatabaseConvergence {
                 spec.more().parameters(),
                 existing.map(Present::settings).orElseGet(Collections::emptySortedMap)));
         spec.comment()
-                .filter(comment -> !existing.flatMap(Present::comment).equals(Optional.of(comment)))
+                .filter(comment ->
+                        !existing.flatMap(Present::comment).orElse("").equals(comment))
                 .ifPresent(comment -> steps.add(
                         new SqlStep(object, "COMMENT ON DATABASE " + name + " IS " + Quoting.literal(comment))));
         return steps;
@@ -207,7 +212,7 @@ final class DatabaseConvergence {
             while (rows.next()) {
                 var owner = Optional.ofNullable(rows.getString(2));
                 if (owner.isPresent()) {
-                    schemas.put(rows.getString(1), new RoleName(owner.get()));
+                    schemas.put(rows.getString(1), CatalogNames.role(owner.get()));
                 } else {
                     extensions.add(rows.getString(1));
                 }

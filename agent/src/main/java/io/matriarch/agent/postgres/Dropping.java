@@ -118,7 +118,7 @@ final class Dropping {
             var databases = new ArrayList<DatabaseName>();
             try (var rows = search.executeQuery()) {
                 while (rows.next()) {
-                    databases.add(new DatabaseName(rows.getString(1)));
+                    CatalogNames.database(rows.getString(1)).ifPresent(databases::add);
                 }
             }
             if (!databases.isEmpty()) {

@@ -39,11 +39,11 @@ final class MembershipConvergence {
                         """)) {
             while (rows.next()) {
                 var grant = new Grant(
-                        new RoleName(rows.getString(2)),
+                        CatalogNames.role(rows.getString(2)),
                         Optional.of(rows.getBoolean(3)),
                         Optional.ofNullable(rows.getObject(4, Boolean.class)),
                         Optional.ofNullable(rows.getObject(5, Boolean.class)));
-                grants.computeIfAbsent(new RoleName(rows.getString(1)), _ -> new TreeMap<>())
+                grants.computeIfAbsent(CatalogNames.role(rows.getString(1)), _ -> new TreeMap<>())
                         .put(grant.role(), grant);
             }
         }

@@ -25,15 +25,15 @@ final class PrivilegeConvergence {
     /**
      * A privilege that there is.
      *
-     * @param on the role whose future objects it is about, or one of the two below
+     * @param on the role whose future objects it is about, or one of the two below, whose prefix no declared role has
      * @param kind as in {@code pg_default_acl}
      */
     record Grant(String on, String kind, String privilege, String grantee) {}
 
     /** The schema that was there before anybody was asked. */
-    private static final String PUBLIC = "schema public";
+    private static final String PUBLIC = "pg_schema_public";
 
-    private static final String DATABASE = "the database";
+    private static final String DATABASE = "pg_this_database";
 
     /** All there are in the database of the connection. */
     static Set<Grant> read(Connection connection) throws SQLException {
@@ -45,10 +45,10 @@ final class PrivilegeConvergence {
                         FROM pg_catalog.pg_default_acl d, pg_catalog.aclexplode(d.defaclacl) a
                         WHERE d.defaclnamespace = 0
                         UNION ALL
-                        SELECT 'schema public', 'n', a.privilege_type, pg_catalog.pg_get_userbyid(a.grantee)
+                        SELECT 'pg_schema_public', 'n', a.privilege_type, pg_catalog.pg_get_userbyid(a.grantee)
                         FROM pg_catalog.pg_namespace n, pg_catalog.aclexplode(n.nspacl) a WHERE n.nspname = 'public'
                         UNION ALL
-                        SELECT 'the database', 'n', a.privilege_type, pg_catalog.pg_get_userbyid(a.grantee)
+                        SELECT 'pg_this_database', 'n', a.privilege_type, pg_catalog.pg_get_userbyid(a.grantee)
                         FROM pg_catalog.pg_database b, pg_catalog.aclexplode(b.datacl) a
                         WHERE b.datname = pg_catalog.current_database()
                         """)) {

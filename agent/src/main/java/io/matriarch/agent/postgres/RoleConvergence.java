@@ -74,7 +74,7 @@ final class RoleConvergence {
                         FROM pg_catalog.pg_authid a
                         """)) {
             while (rows.next()) {
-                var name = new RoleName(rows.getString(1));
+                var name = CatalogNames.role(rows.getString(1));
                 roles.put(
                         name,
                         new Present(
@@ -231,7 +231,8 @@ final class RoleConvergence {
                 .ifPresent(secret -> steps.add(
                         new SqlStep(object, "ALTER ROLE " + role + " PASSWORD " + Quoting.literal(verifier(secret)))));
         spec.comment()
-                .filter(comment -> present == null || !present.comment().equals(Optional.of(comment)))
+                .filter(comment ->
+                        present == null || !present.comment().orElse("").equals(comment))
                 .ifPresent(comment ->
                         steps.add(new SqlStep(object, "COMMENT ON ROLE " + role + " IS " + Quoting.literal(comment))));
         steps.addAll(SessionSettings.plan(

@@ -1,16 +1,9 @@
 package io.matriarch.agent.postgres;
 
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.text.Normalizer;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.postgresql.util.PasswordUtil;
 
 /**
@@ -23,7 +16,6 @@ final class ScramVerifier {
 
     private static final Pattern FORMAT =
             Pattern.compile("SCRAM-SHA-256\\$(\\d{1,8}):([A-Za-z0-9+/=]+)\\$([A-Za-z0-9+/=]+):[A-Za-z0-9+/=]+");
-    private static final int KEY_BITS = 256;
 
     private final int iterations;
     private final byte[] salt;
@@ -55,27 +47,12 @@ final class ScramVerifier {
         }
     }
 
-    /** Whether it was made from {@code password}. */
+    /** Whether it was made from {@code password}, which the driver prepares with SASLprep as PostgreSQL does. */
     boolean accepts(String password) {
-        try {
-            var key = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256");
-            var salted = key.generateSecret(new PBEKeySpec(prepared(password), salt, iterations, KEY_BITS))
-                    .getEncoded();
-            var mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(salted, "HmacSHA256"));
-            var clientKey = mac.doFinal("Client Key".getBytes(StandardCharsets.US_ASCII));
-            var stored = MessageDigest.getInstance("SHA-256").digest(clientKey);
-            return MessageDigest.isEqual(stored, storedKey);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime lacks SHA-256 or PBKDF2", e);
-        }
-    }
-
-    /** The part of SASLprep (RFC 4013) that changes a usable password. */
-    private static char[] prepared(String password) {
-        if (password.chars().allMatch(character -> character < 0x80)) {
-            return password.toCharArray();
-        }
-        return Normalizer.normalize(password, Normalizer.Form.NFKC).toCharArray();
+        return iterations > 0
+                && salt.length > 0
+                && parse(PasswordUtil.encodeScramSha256(password.toCharArray(), iterations, salt.clone()))
+                        .filter(same -> MessageDigest.isEqual(same.storedKey, storedKey))
+                        .isPresent();
     }
 }

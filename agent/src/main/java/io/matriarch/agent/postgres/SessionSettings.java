@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Settings that a role or a database gives its sessions. Those that nobody declares are left alone. */
@@ -49,15 +48,15 @@ final class SessionSettings {
         var steps = new ArrayList<SqlStep>();
         declared.forEach((name, value) -> {
             var now = present.get(name);
-            var setting = alter + " %s " + Quoting.identifier(name);
+            var setting = Quoting.identifier(name);
             if (value.equalsIgnoreCase(TAKEN_BACK)) {
                 if (now != null) {
-                    steps.add(new SqlStep(object, setting.formatted("RESET")));
+                    steps.add(new SqlStep(object, alter + " RESET " + setting));
                 }
-            } else if (now == null || !values(name, now).equals(values(name, value))) {
+            } else if (now == null || !(isList(name) ? items(now) : List.of(now)).equals(values(name, value))) {
                 steps.add(new SqlStep(
                         object,
-                        setting.formatted("SET") + " TO "
+                        alter + " SET " + setting + " TO "
                                 + values(name, value).stream()
                                         .map(Quoting::literal)
                                         .collect(Collectors.joining(", "))));
@@ -67,11 +66,29 @@ final class SessionSettings {
     }
 
     private static List<String> values(String name, String value) {
-        return LISTS.contains(name.toLowerCase(Locale.ROOT))
-                ? Stream.of(value.split(",", -1))
-                        .map(part -> unquoted(part.strip(), '"'))
-                        .toList()
-                : List.of(unquoted(value, '\''));
+        return isList(name) ? items(value) : List.of(unquoted(value, '\''));
+    }
+
+    private static boolean isList(String name) {
+        return LISTS.contains(name.toLowerCase(Locale.ROOT));
+    }
+
+    /** A comma within double quotes is part of a name. */
+    private static List<String> items(String list) {
+        var items = new ArrayList<String>();
+        var start = 0;
+        var quoted = false;
+        for (var i = 0; i <= list.length(); i++) {
+            if (i == list.length() || (list.charAt(i) == ',' && !quoted)) {
+                var item = list.substring(start, i).strip();
+                var name = unquoted(item, '"');
+                items.add(name.equals(item) ? name : name.replace("\"\"", "\""));
+                start = i + 1;
+            } else if (list.charAt(i) == '"') {
+                quoted = !quoted;
+            }
+        }
+        return items;
     }
 
     /** Inventories quote values as they do in SQL. */

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
 
     private static final Pattern FILE_NAME = Pattern.compile("([0-9A-F]{8})\\.history");
-    private static final Pattern LINE = Pattern.compile("\\s*(\\d+)\\s+([0-9A-Fa-f]+/[0-9A-Fa-f]+)(\\s.*)?");
+    private static final Pattern LINE =
+            Pattern.compile("\\s*(\\d+)\\s+([0-9A-Fa-f]+/[0-9A-Fa-f]+)(\\s.*)?", Pattern.DOTALL);
 
     public TimelineHistory {
         ancestors = List.copyOf(ancestors);

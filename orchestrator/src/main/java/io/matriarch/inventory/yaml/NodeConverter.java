@@ -71,6 +71,9 @@ final class NodeConverter {
     }
 
     private Scalar scalar(ScalarNode node) {
+        if (node.getValue().codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+            flaw(node, "", "a string must be valid Unicode, but an escape stands for half of a surrogate pair");
+        }
         return new Scalar(kind(node), node.getValue(), line(node));
     }
 
