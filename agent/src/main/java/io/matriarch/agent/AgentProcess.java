@@ -5,17 +5,22 @@ import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
+import io.matriarch.agent.tls.CertificateWatch;
+import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -51,6 +56,7 @@ final class AgentProcess {
     private Optional<Long> led = Optional.empty();
 
     private final LastAnswer lastAnswer = new LastAnswer();
+    private final Https https;
 
     /**
      * @param admission by what etcd lets {@code lease} in
@@ -82,6 +88,7 @@ final class AgentProcess {
         this.build = build;
         this.ticker = ticker;
         this.clock = clock;
+        this.https = new Https(config);
     }
 
     /**
@@ -99,8 +106,12 @@ final class AgentProcess {
         var decider = lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::add));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
-                var control = ControlServer.start(socket, welcome(), inputs::add);
-                var _ = RestPort.open(() -> rest(snapshot::get), Pause.real(), this::troubled)) {
+                var certificates = watchCertificates(snapshot::get);
+                var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
+                var control = ControlServer.start(socket, welcome(), input -> {
+                    beginHttps(input, port);
+                    inputs.add(input);
+                })) {
             var publisher =
                     new Publisher(lease, walDirectory, threads, clock, byEtcd -> inputs.add(new Input.Heard(byEtcd)));
             var outlets = new AgentLoop.Outlets(
@@ -117,6 +128,7 @@ final class AgentProcess {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
                         snapshot.set(seen(state, publisher));
+                        https.consider(state.config());
                         admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
                         around.consider(state, ticker.nanos());
                     },
@@ -136,13 +148,34 @@ final class AgentProcess {
         }
     }
 
-    private RestServer rest(Supplier<Optional<Snapshot>> snapshot) throws IOException {
+    private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
         return RestServer.start(
-                InetAddress.ofLiteral(config.address().value()),
-                config.settings().restPort(),
+                new InetSocketAddress(
+                        InetAddress.ofLiteral(config.address().value()),
+                        config.settings().restPort()),
+                https,
                 snapshot,
-                new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock),
+                new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served),
                 ticker);
+    }
+
+    /** Before the agent sees that configuration: once it has confirmed it, the other members check this port over HTTPS. */
+    private void beginHttps(Input input, RestPort port) {
+        if (input instanceof Input.Received(var _, ToAgent.Configure(var next)) && https.begin(next)) {
+            HttpsListener.warmUp(https);
+            port.reopen();
+        }
+    }
+
+    private CertificateWatch watchCertificates(Supplier<Optional<Snapshot>> snapshot) {
+        return new CertificateWatch(
+                () -> snapshot.get()
+                        .filter(seen -> seen.report().postgres().state() == ServerState.RUNNING)
+                        .map(Snapshot::config),
+                ticker,
+                clock,
+                Pause.real(),
+                why -> around.troubles().tell("certificate", why));
     }
 
     private void troubled(Optional<String> why) {

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.rest.Inquiry;
+import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.lease.LeaderLease;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,13 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Looks up what the agent's loop does not need.
  *
  * @param lockFile postmaster.pid
  */
-record Inquiries(LeaderLease lease, Path lockFile, InstantSource clock) implements Inquiry {
+record Inquiries(LeaderLease lease, Path lockFile, InstantSource clock, Supplier<List<ServedCertificate>> served)
+        implements Inquiry {
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -41,6 +44,11 @@ record Inquiries(LeaderLease lease, Path lockFile, InstantSource clock) implemen
         } catch (IOException | NumberFormatException noneRuns) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public List<ServedCertificate> certificates() {
+        return served.get();
     }
 
     @Override

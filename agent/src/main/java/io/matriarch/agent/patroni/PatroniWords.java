@@ -49,8 +49,11 @@ public final class PatroniWords {
 
     /** Where its agent answers. */
     public static String apiUrl(NodeAddress address, AgentConfig config) {
-        return "http://%s:%d/patroni"
-                .formatted(address.inUrl(), config.settings().restPort());
+        return "%s://%s:%d/patroni"
+                .formatted(
+                        config.settings().usesHttps() ? "https" : "http",
+                        address.inUrl(),
+                        config.settings().restPort());
     }
 
     /** Our version; Patroni's programs read it as numbers with dots. */

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param replicator as whom members stream
  * @param declared rules of the cluster's own, which come after those without which there is no cluster
  * @param standing what this instance is at the moment
+ * @param encrypted the members that may replicate over TLS only
  * @see <a href="https://www.postgresql.org/docs/15/auth-pg-hba-conf.html">pg_hba.conf</a>
  */
 public record AccessRules(
@@ -34,12 +35,26 @@ public record AccessRules(
         String osUser,
         RoleName replicator,
         AccessSpec declared,
-        Standing standing) {
+        Standing standing,
+        List<NodeAddress> encrypted) {
 
     private static final String MAP = "matriarch";
+    private static final String LOOPBACK = "127.0.0.0/8";
 
     public AccessRules {
         members = List.copyOf(members);
+        encrypted = List.copyOf(encrypted);
+    }
+
+    /** Of a cluster without TLS. */
+    public AccessRules(
+            NodeAddress own,
+            List<Member> members,
+            String osUser,
+            RoleName replicator,
+            AccessSpec declared,
+            Standing standing) {
+        this(own, members, osUser, replicator, declared, standing, List.of());
     }
 
     /**
@@ -70,12 +85,18 @@ public record AccessRules(
                 osUser,
                 settings.cluster().inside().replicationRole(),
                 settings.cluster().inside().access().orElse(AccessSpec.NONE),
-                Standing.of(self, primary));
+                Standing.of(self, primary),
+                settings.members().stream()
+                        .filter(member -> settings.tls()
+                                .filter(tls -> tls.demands(settings.instance(), member.instance()))
+                                .isPresent())
+                        .map(Member::address)
+                        .toList());
     }
 
     /** The same without what somebody declared. */
     AccessRules withoutDeclared() {
-        return new AccessRules(own, members, osUser, replicator, AccessSpec.NONE, standing);
+        return new AccessRules(own, members, osUser, replicator, AccessSpec.NONE, standing, encrypted);
     }
 
     /** The text of pg_hba.conf. */
@@ -88,9 +109,7 @@ public record AccessRules(
                 .forEach(network -> rules.add(rule("host", "all", Configuration.SUPERUSER, network, "scram-sha-256")));
         rules.add(rule("host", "all", Configuration.SUPERUSER, "all", "reject"));
         rules.add("# The members, and declared standbys of the cluster: to stream, to clone and to rewind.");
-        memberNetworks()
-                .forEach(network ->
-                        rules.add(rule("host", "replication,all", replicator.value(), network, "scram-sha-256")));
+        memberNetworks().forEach(network -> rules.addAll(ofMember(network)));
         declared.rules().stream()
                 .filter(this::holds)
                 .flatMap(one -> one.lines().stream())
@@ -108,6 +127,19 @@ public record AccessRules(
         var networks = declared.exhaustive() ? memberNetworks() : withPassword(members);
         networks.forEach(network -> rules.add(rule("host", "all", "all", network, "scram-sha-256")));
         return String.join("\n", rules) + "\n";
+    }
+
+    /** A declared rule for a wider network must not let a member in without TLS. */
+    private List<String> ofMember(String network) {
+        var demandsTls = network.equals(LOOPBACK)
+                ? !members.isEmpty() && encrypted.size() == members.size()
+                : encrypted.stream().map(AccessRules::single).anyMatch(network::equals);
+        var role = replicator.value();
+        return demandsTls
+                ? List.of(
+                        rule("hostssl", "replication,all", role, network, "scram-sha-256"),
+                        rule("hostnossl", "replication,all", role, network, "reject"))
+                : List.of(rule("host", "replication,all", role, network, "scram-sha-256"));
     }
 
     private List<String> rules(AccessRule.Line line) {
@@ -202,7 +234,7 @@ public record AccessRules(
         networks.add(single(own));
         members.forEach(member -> networks.add(single(member.address())));
         if (networks.stream().anyMatch(network -> network.startsWith("127."))) {
-            networks.add("127.0.0.0/8");
+            networks.add(LOOPBACK);
         }
         return networks;
     }

@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
@@ -19,6 +20,7 @@ final class Comparison {
 
     private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
 
+    private final Home home;
     private final Supplier<ServerSettings> settings;
     private final DataInspection inspection;
     private final OwnWal wal;
@@ -30,6 +32,7 @@ final class Comparison {
 
     /** @param look what the server here says of itself, while it runs */
     Comparison(
+            Home home,
             Supplier<ServerSettings> settings,
             DataInspection inspection,
             OwnWal wal,
@@ -38,6 +41,7 @@ final class Comparison {
             WalArchive archive,
             HistoryFiles histories,
             Ticker ticker) {
+        this.home = home;
         this.settings = settings;
         this.inspection = inspection;
         this.wal = wal;
@@ -53,7 +57,7 @@ final class Comparison {
         var now = settings.get();
         return new LeaderHistory(
                 leader,
-                !now.isMember(leader),
+                new ServerTls(now, home.secrets()).towards(leader),
                 now.cluster().inside().replicationRole(),
                 now.replicationPassword(),
                 ticker);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -229,6 +230,8 @@ record Configuration(
         values.putAll(parameters.values());
         values.putAll(held(role));
         values.putAll(decided());
+        // A rollout waits until the mark is the declared one.
+        values.put(MARK, parameters.mark() + (tls().isChanging(role) ? " pending" : ""));
         values.putAll(recovery(role));
         if (!waitsFor.equals(NOBODY)
                 && !DURABLE.contains(
@@ -270,6 +273,7 @@ record Configuration(
             values.put("ssl_cert_file", pair.certificate().toString());
             values.put("ssl_key_file", pair.key().toString());
         });
+        values.putAll(tls().defaults());
         values.put("tcp_keepalives_idle", "5");
         values.put("tcp_keepalives_interval", "2");
         values.put("tcp_keepalives_count", "3");
@@ -298,7 +302,7 @@ record Configuration(
 
     private Map<String, String> decided() {
         var values = new TreeMap<String, String>();
-        values.put(MARK, parameters.mark());
+        values.putAll(tls().mark());
         values.put("cluster_name", settings.instance().value());
         values.put(
                 "listen_addresses",
@@ -382,11 +386,12 @@ record Configuration(
         values.add("application_name=" + Quoting.connectionValue(name));
         values.add("connect_timeout=3 keepalives=1 keepalives_idle=3 keepalives_interval=2 keepalives_count=3");
         values.add("tcp_user_timeout=8000 gssencmode=disable");
-        // Members have always spoken plainly to each other. A handshake takes longer than all else that a standby does
-        // to find
-        // its next leader, and in quorum mode writes wait for that.
-        values.add("sslmode=" + (settings.isMember(upstream) ? "disable" : "prefer"));
+        values.add(tls().conninfo(upstream));
         return String.join(" ", values);
+    }
+
+    ServerTls tls() {
+        return new ServerTls(settings, Objects.requireNonNull(passwordFile.getParent()));
     }
 
     private String replicator() {

@@ -200,7 +200,8 @@ final class DeclaredParameters {
                         Optional.of(missing).filter(some -> !some.isEmpty()),
                         contents,
                         Optional.of(altered).filter(some -> !some.isEmpty()),
-                        parameters.slots())))
+                        parameters.slots(),
+                        parameters.tls())))
                 .orElse(said);
     }
 

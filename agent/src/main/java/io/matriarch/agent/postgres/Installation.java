@@ -86,14 +86,20 @@ final class Installation {
 
     /** Everything around the data directory. */
     void prepare(ServerSettings settings) throws IOException {
-        directories();
+        installCertificate(settings);
         files.write(passwordFile(), configuration(settings).passwordFileText());
     }
 
     /** What clients are shown who encrypt. */
     void certify(ServerSettings settings) throws IOException {
-        directories();
+        installCertificate(settings);
         certificate.make(settings);
+    }
+
+    /** The issued certificate, and the roots that other members are verified with. */
+    void installCertificate(ServerSettings settings) throws IOException {
+        directories();
+        new ServerTls(settings, home.secrets()).write(files);
     }
 
     private void directories() throws IOException {
@@ -145,6 +151,7 @@ final class Installation {
         files.configure(
                 home.data().resolve("pg_ident.conf"),
                 rules.identities(OsAccount.ofThisProcess().name()));
+        configuration.tls().deleteUnusedKey();
         altered.clean();
         signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.StandbyOfNobody);
         signal("recovery.signal", role instanceof StartAs.PromotedAtStart);

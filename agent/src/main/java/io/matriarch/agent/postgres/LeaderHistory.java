@@ -29,11 +29,9 @@ final class LeaderHistory implements AutoCloseable {
 
     private final Sql sql;
 
-    /**
-     * @param outside whether the leader is of another cluster
-     * @param replicator as whom to ask
-     */
-    LeaderHistory(Upstream leader, boolean outside, RoleName replicator, Secret replicationPassword, Ticker ticker) {
+    /** @param replicator as whom to ask */
+    LeaderHistory(
+            Upstream leader, ServerTls.Client tls, RoleName replicator, Secret replicationPassword, Ticker ticker) {
         var target = new Sql.Target(
                 leader.address(),
                 leader.port(),
@@ -42,7 +40,7 @@ final class LeaderHistory implements AutoCloseable {
                 replicationPassword,
                 Optional.empty(),
                 AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
-                outside,
+                tls,
                 true,
                 Optional.empty());
         sql = new Sql(() -> target, ticker);

@@ -117,6 +117,7 @@ public final class LocalPostgres implements PostgresServer {
         wal = new OwnWal(home.data(), inspection, postmaster, waiting);
         histories = new HistoryFiles(home.data(), files);
         comparison = new Comparison(
+                home,
                 () -> this.settings,
                 inspection,
                 wal,
@@ -544,6 +545,7 @@ public final class LocalPostgres implements PostgresServer {
             if (!fresh.postgresPassword().equals(settings.postgresPassword())) {
                 changeSuperuserPassword(fresh);
             }
+            installation.installCertificate(fresh);
             settings = fresh;
             if (inspect() instanceof DataDirectory.Present) {
                 parameters.primaryHas(inspection.control().settings());

@@ -72,9 +72,10 @@ final class Look {
                    current_setting('matriarch.parameters', true) AS declared,
                    (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots
                     WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots,
+                   $TLS AS tls,
                    pg_conf_load_time()::text AS loaded_at
             FROM (SELECT pg_is_in_recovery() AS standby) r LEFT JOIN pg_stat_wal_receiver w ON true
-            """;
+            """.replace("$TLS", ServerTls.LOADED);
 
     private Look() {}
 
@@ -101,7 +102,8 @@ final class Look {
                         .orElse(SlotReport.NONE);
                 return report.with(parameters
                         .at(connection, declared, result.getString("loaded_at"))
-                        .with(slots));
+                        .with(slots)
+                        .with(ServerTls.report(result.getString("tls"))));
             }
         }
     }

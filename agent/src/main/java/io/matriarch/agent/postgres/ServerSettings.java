@@ -5,6 +5,7 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * What a server needs of its agent's configuration.
  *
  * @param former the system of the cluster that had this name before, whose data were deleted
+ * @param tls absent where the cluster uses no issued certificates
  */
 public record ServerSettings(
         InstanceId instance,
@@ -33,12 +35,39 @@ public record ServerSettings(
         SortedMap<RoleName, Secret> rolePasswords,
         BackupSecrets backupSecrets,
         SortedMap<DatabaseName, Secret> baselines,
-        Optional<SystemIdentifier> former) {
+        Optional<SystemIdentifier> former,
+        Optional<TlsConfig> tls) {
 
     public ServerSettings {
         members = List.copyOf(members);
         rolePasswords = Collections.unmodifiableSortedMap(new TreeMap<>(rolePasswords));
         baselines = Collections.unmodifiableSortedMap(new TreeMap<>(baselines));
+    }
+
+    /** Without an issued certificate. */
+    public ServerSettings(
+            InstanceId instance,
+            NodeAddress address,
+            ClusterSettings cluster,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            BackupSecrets backupSecrets,
+            SortedMap<DatabaseName, Secret> baselines,
+            Optional<SystemIdentifier> former) {
+        this(
+                instance,
+                address,
+                cluster,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                Optional.empty());
     }
 
     /** By how much it applies WAL later than it gets it; empty where it does so at once. */
@@ -85,7 +114,24 @@ public record ServerSettings(
                 config.rolePasswords(),
                 config.backupSecrets().orElse(BackupSecrets.NONE),
                 config.baselines().orElseGet(TreeMap::new),
-                config.former());
+                config.former(),
+                config.tls());
+    }
+
+    /** The same server with another certificate. */
+    ServerSettings with(TlsConfig other) {
+        return new ServerSettings(
+                instance,
+                address,
+                cluster,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                Optional.of(other));
     }
 
     /** The same server with other settings of its cluster. */
@@ -100,6 +146,7 @@ public record ServerSettings(
                 rolePasswords,
                 backupSecrets,
                 baselines,
-                former);
+                former,
+                tls);
     }
 }

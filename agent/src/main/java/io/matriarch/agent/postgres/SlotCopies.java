@@ -64,7 +64,7 @@ final class SlotCopies implements AutoCloseable {
         this.settings = settings;
         this.ledger = ledger;
         this.ticker = ticker;
-        source = new Sql(() -> Sql.Target.replicator(settings, upstream), ticker);
+        source = new Sql(() -> Sql.Target.replicator(home, settings, upstream), ticker);
         local = new Sql(() -> Sql.Target.superuser(home, settings), ticker);
         feedbackDue = Deadline.in(Duration.ofSeconds(1), ticker);
     }

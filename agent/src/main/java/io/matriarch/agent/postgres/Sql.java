@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -53,8 +54,6 @@ final class Sql implements AutoCloseable {
      *
      * @param from the local end, when it matters
      * @param options settings of the session, as for {@code postgres -c}
-     * @param outside whether it is no member of the cluster, and may insist on TLS; with members that would cost a JVM its time when somebody
-     *     waits
      * @param replication whether it takes the commands of the replication protocol beside SQL
      * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login
      */
@@ -66,7 +65,7 @@ final class Sql implements AutoCloseable {
             Secret password,
             Optional<NodeAddress> from,
             String options,
-            boolean outside,
+            ServerTls.Client tls,
             boolean replication,
             Optional<Path> socket) {
 
@@ -85,7 +84,7 @@ final class Sql implements AutoCloseable {
         }
 
         /** An ordinary session on another member, as the replication role. */
-        static Target replicator(ServerSettings settings, Upstream member) {
+        static Target replicator(Home home, ServerSettings settings, Upstream member) {
             return new Target(
                     member.address(),
                     member.port(),
@@ -94,7 +93,7 @@ final class Sql implements AutoCloseable {
                     settings.replicationPassword(),
                     Optional.empty(),
                     AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
-                    false,
+                    new ServerTls(settings, home.secrets()).towards(member),
                     false,
                     Optional.empty());
         }
@@ -109,7 +108,7 @@ final class Sql implements AutoCloseable {
                     settings.postgresPassword(),
                     Optional.of(settings.address()),
                     options,
-                    false,
+                    ServerTls.Client.PLAIN,
                     false,
                     Optional.of(ServerFiles.socket(home.sockets(), port)));
         }
@@ -260,7 +259,8 @@ final class Sql implements AutoCloseable {
         properties.setProperty("gssEncMode", "disable");
         properties.setProperty("assumeMinServerVersion", "14");
         properties.setProperty("tcpKeepAlive", "true");
-        properties.setProperty("sslmode", target.outside() ? "prefer" : "disable");
+        properties.setProperty("sslmode", target.tls().mode().word());
+        target.tls().rootCertificate().ifPresent(file -> properties.setProperty("sslrootcert", file.toString()));
 
         if (target.replication()) {
             properties.setProperty("replication", "database");
@@ -270,7 +270,10 @@ final class Sql implements AutoCloseable {
         }
         var database =
                 URLEncoder.encode(target.database(), StandardCharsets.UTF_8).replace("+", "%20");
-        var url = "jdbc:postgresql://" + target.address().inUrl() + ":" + target.port() + "/" + database;
+        // The driver compares an address with those in a certificate as text, in Java's spelling.
+        var host =
+                new NodeAddress(InetAddress.ofLiteral(target.address().value()).getHostAddress());
+        var url = "jdbc:postgresql://" + host.inUrl() + ":" + target.port() + "/" + database;
         var connection = DriverManager.getConnection(url, properties);
         try {
             AgentSession.complete(connection);

@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.agent.tls.ServedCertificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,11 @@ public interface Inquiry {
 
     /** When PostgreSQL's main process was started; empty when none runs. */
     Optional<Instant> startedAt();
+
+    /** What the instance's ports were last seen to serve. */
+    default List<ServedCertificate> certificates() {
+        return List.of();
+    }
 
     /** By this host's clock. */
     Instant now();

@@ -2,9 +2,12 @@ package io.matriarch.agent.rest;
 
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
+import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Patroni's metrics in Prometheus' text format. */
 final class Metrics {
@@ -85,7 +88,26 @@ final class Metrics {
                 "is_paused",
                 "Value is 1 if auto failover is disabled, 0 otherwise.",
                 PatroniKeys.isPaused(seen.config()));
+        var certificates = inquiry.certificates();
+        metrics.certificates("not_before", "became valid", certificates, ServedCertificate::notBefore);
+        metrics.certificates("not_after", "expires", certificates, ServedCertificate::notAfter);
         return metrics.text.toString();
+    }
+
+    private void certificates(
+            String bound, String meaning, List<ServedCertificate> served, Function<ServedCertificate, Instant> time) {
+        if (served.isEmpty()) {
+            return;
+        }
+        var name = "matriarch_instance_certificate_%s_seconds".formatted(bound);
+        text.append(
+                "# HELP %s Epoch seconds at which the certificate that a port serves %s.\n".formatted(name, meaning));
+        text.append("# TYPE %s gauge\n".formatted(name));
+        served.forEach(one -> text.append("%s%s %s\n"
+                .formatted(
+                        name,
+                        labels.replace("}", ",service=\"" + one.service() + "\"}"),
+                        time.apply(one).getEpochSecond())));
     }
 
     private static long seconds(Optional<Instant> moment) {

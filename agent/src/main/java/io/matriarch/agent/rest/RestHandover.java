@@ -1,5 +1,7 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.runtime.Ticker;
@@ -80,9 +82,13 @@ public final class RestHandover {
                 .flatMap(check -> Stream.of(check, ServiceMembers.POOLED + check));
         var checks = Stream.concat(CHECKS.stream(), ofServices).distinct().toList();
         warmUp(address.getAddress());
+        var https = new Https(config);
+        if (https.isServed()) {
+            HttpsListener.warmUp(https);
+        }
         var latest = ticker.nanos() + config.lease().ttl().toNanos();
         var previous = PreviousAnswers.of(ask(address, checks), latest, writeDeadlineNanos.get());
-        return new RestHandover(address, RestServer.unbound(previous, ticker));
+        return new RestHandover(address, RestServer.unbound(previous, https, ticker));
     }
 
     /** Binds the port if it is free. From then on {@link RestServer#start} for that port continues with this server. */

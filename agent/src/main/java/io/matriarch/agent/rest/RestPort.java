@@ -22,12 +22,14 @@ public final class RestPort implements AutoCloseable {
     }
 
     private final Opening opening;
+    private final Pause pause;
     private final Consumer<Optional<String>> trouble;
     private @Nullable RestServer server;
     private boolean closed;
 
-    private RestPort(Opening opening, Consumer<Optional<String>> trouble) {
+    private RestPort(Opening opening, Pause pause, Consumer<Optional<String>> trouble) {
         this.opening = opening;
+        this.pause = pause;
         this.trouble = trouble;
     }
 
@@ -37,14 +39,23 @@ public final class RestPort implements AutoCloseable {
      * @param trouble hears why it cannot be had, and when it can
      */
     public static RestPort open(Opening opening, Pause pause, Consumer<Optional<String>> trouble) {
-        var port = new RestPort(opening, trouble);
-        if (!port.isDone()) {
-            Thread.ofVirtual().name("rest port").start(() -> port.tryOn(pause));
-        }
+        var port = new RestPort(opening, pause, trouble);
+        port.reopen();
         return port;
     }
 
-    private void tryOn(Pause pause) {
+    /** Closes the server, if there is one, and opens another. */
+    public synchronized void reopen() {
+        if (server != null) {
+            server.close();
+            server = null;
+        }
+        if (!isDone()) {
+            Thread.ofVirtual().name("rest port").start(this::tryOn);
+        }
+    }
+
+    private void tryOn() {
         try {
             do {
                 pause.pause(BETWEEN_TRIES);

@@ -2,6 +2,8 @@ package io.matriarch.agent.rest;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,7 +22,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves answers over HTTP on the node's address, without credentials: nothing here is secret, nothing acts. */
+/** Serves answers over HTTP or HTTPS on the node's address, without credentials: nothing here is secret, nothing acts. */
 public final class RestServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
@@ -32,12 +34,18 @@ public final class RestServer implements AutoCloseable {
     private static final AtomicReference<RestServer> BOUND_AHEAD = new AtomicReference<>();
 
     private final HttpServer server;
+
+    /** Where it is present, {@link #server} listens on the loopback address, behind {@link #listener}. */
+    private final Optional<Https> https;
+
+    private volatile Optional<HttpsListener> listener = Optional.empty();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private volatile BiFunction<String, SortedMap<String, String>, Answer> answers = (_, _) -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
 
-    private RestServer(HttpServer server) {
+    private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
+        this.https = https;
         server.setExecutor(threads);
         server.createContext("/", this::handle);
     }
@@ -52,12 +60,33 @@ public final class RestServer implements AutoCloseable {
     public static RestServer start(
             InetAddress address, int port, Supplier<Optional<Snapshot>> snapshots, Inquiry inquiry, Ticker ticker)
             throws IOException {
-        var wanted = new InetSocketAddress(address, port);
+        return start(new InetSocketAddress(address, port), Optional.empty(), snapshots, inquiry, ticker);
+    }
+
+    /** The same, with HTTPS if {@code https} serves it now. */
+    public static RestServer start(
+            InetSocketAddress wanted,
+            Https https,
+            Supplier<Optional<Snapshot>> snapshots,
+            Inquiry inquiry,
+            Ticker ticker)
+            throws IOException {
+        return start(wanted, Optional.of(https).filter(Https::isServed), snapshots, inquiry, ticker);
+    }
+
+    private static RestServer start(
+            InetSocketAddress wanted,
+            Optional<Https> https,
+            Supplier<Optional<Snapshot>> snapshots,
+            Inquiry inquiry,
+            Ticker ticker)
+            throws IOException {
         var ahead = Optional.ofNullable(BOUND_AHEAD.get())
-                .filter(rest -> rest.server.getAddress().equals(wanted));
-        var rest = ahead.isPresent() ? ahead.get() : bound(wanted);
+                .filter(rest -> rest.address().equals(wanted));
+        var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
         rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
         if (ahead.isPresent()) {
+            https.ifPresent(own -> rest.listener.ifPresent(open -> open.continueWith(own)));
             BOUND_AHEAD.set(null);
         } else {
             rest.server.start();
@@ -72,24 +101,60 @@ public final class RestServer implements AutoCloseable {
      * @throws IOException when the port cannot be had
      */
     public static RestServer forMetrics(InetAddress address, int port, Supplier<String> metrics) throws IOException {
-        var rest = bound(new InetSocketAddress(address, port));
+        var rest = bound(new InetSocketAddress(address, port), Optional.empty());
         rest.answers = (path, _) ->
                 path.equals("/metrics") ? Answer.text(Answer.OK, metrics.get()) : Answer.text(Answer.NOT_FOUND, "");
         rest.server.start();
         return rest;
     }
 
-    private static RestServer bound(InetSocketAddress address) throws IOException {
+    private static RestServer bound(InetSocketAddress address, Optional<Https> https) throws IOException {
         // HttpServer.create leaks its socket when the port is taken, and callers try again every second.
         try (var probe = ServerSocketChannel.open()) {
             probe.bind(address);
         }
-        return new RestServer(HttpServer.create(address, 0));
+        var rest = create(https);
+        try {
+            rest.bind(address);
+        } catch (IOException taken) {
+            rest.close();
+            throw taken;
+        }
+        return rest;
+    }
+
+    private static RestServer create(Optional<Https> https) throws IOException {
+        var server = HttpServer.create();
+        if (https.isPresent()) {
+            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        }
+        return new RestServer(server, https);
+    }
+
+    private void bind(InetSocketAddress address) throws IOException {
+        if (https.isPresent()) {
+            listener = Optional.of(HttpsListener.open(address, https.get(), server.getAddress()));
+        } else {
+            server.bind(address, 0);
+        }
+    }
+
+    private InetSocketAddress address() {
+        return listener.map(HttpsListener::address).orElseGet(server::getAddress);
     }
 
     /** One that serves {@code previous} after {@link #bindAhead}. */
     static RestServer unbound(PreviousAnswers previous, Ticker ticker) throws IOException {
-        var rest = new RestServer(HttpServer.create());
+        return unbound(previous, Optional.empty(), ticker);
+    }
+
+    static RestServer unbound(PreviousAnswers previous, Https https, Ticker ticker) throws IOException {
+        return unbound(previous, Optional.of(https).filter(Https::isServed), ticker);
+    }
+
+    private static RestServer unbound(PreviousAnswers previous, Optional<Https> https, Ticker ticker)
+            throws IOException {
+        var rest = create(https);
         rest.previous = previous;
         rest.answers = (path, query) -> previous.to(path, query, ticker.nanos()).orElse(NOT_READY);
         return rest;
@@ -98,7 +163,7 @@ public final class RestServer implements AutoCloseable {
     /** Whether the port was free. */
     boolean bindAhead(InetSocketAddress address) {
         try {
-            server.bind(address, 0);
+            bind(address);
         } catch (IOException taken) {
             return false;
         }
@@ -126,7 +191,7 @@ public final class RestServer implements AutoCloseable {
     }
 
     public int port() {
-        return server.getAddress().getPort();
+        return address().getPort();
     }
 
     private void handle(HttpExchange exchange) {
@@ -179,6 +244,7 @@ public final class RestServer implements AutoCloseable {
 
     @Override
     public void close() {
+        listener.ifPresent(HttpsListener::close);
         server.stop(0);
         threads.shutdownNow();
     }

@@ -4,6 +4,7 @@ import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Proof;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.PoolerSpec;
@@ -31,6 +32,7 @@ final class Haproxy {
     private static final String ADMIN_SOCKET = "admin.sock";
     private static final String MASTER_SOCKET = "master.sock";
     private static final String STATE_FILE = "servers.state";
+    private static final String ROOTS = "root.crt";
 
     /** Checks are many times faster than the bound on an outage, and never busier than this. */
     private static final int CHECKS_WITHIN_RTO = 30;
@@ -58,8 +60,10 @@ final class Haproxy {
     private static Sidecar of(Situation situation, BalancerSpec balancer) {
         var files = new TreeMap<String, String>();
         var configuration = new Haproxy(situation, balancer).configuration();
+        var roots = https(situation).map(TlsConfig::trustedPem);
+        roots.ifPresent(pem -> files.put(ROOTS, pem));
         // Whoever has taken it over says so.
-        var description = "configuration %08x".formatted(configuration.hashCode());
+        var description = "configuration %08x".formatted((configuration + roots.orElse("")).hashCode());
         files.put("haproxy.cfg", configuration + "\nglobal\n    description " + description + "\n");
         files.put(STATE_FILE, statesAtFirst(situation));
         return new Sidecar(
@@ -200,6 +204,10 @@ final class Haproxy {
     private void section(String head, String... body) {
         lines.add("");
         lines.add(head);
+        body(body);
+    }
+
+    private void body(String... body) {
         for (var line : body) {
             lines.add("    " + line);
         }
@@ -230,7 +238,9 @@ final class Haproxy {
                 "maxconn " + service.maxConnections(),
                 "balance " + service.balance(),
                 "option httpchk",
-                "option http-keep-alive",
+                "option http-keep-alive");
+        https(situation).ifPresent(_ -> awaitAgent());
+        body(
                 "http-check send meth OPTIONS uri " + check(service),
                 "http-check expect status 200",
                 "default-server " + service.options().orElseGet(this::serverOptions));
@@ -251,6 +261,23 @@ final class Haproxy {
         for (var participant : ServiceMembers.of(service, config.members(), situation.leader())) {
             lines.add("    " + server(service, participant));
         }
+    }
+
+    /** Present where some member is checked over HTTPS. */
+    private static Optional<TlsConfig> https(Situation situation) {
+        return situation.config().tls().filter(tls -> !tls.https().isEmpty());
+    }
+
+    /**
+     * HAProxy allows a handshake no more time than a TCP connection, which would make a slow agent a dead one. So a check first waits for
+     * any answer over HTTP, for as long as {@code timeout check}. Only the answer over HTTPS decides.
+     */
+    private void awaitAgent() {
+        body(
+                "http-check connect port " + situation.config().settings().restPort(),
+                "http-check send meth OPTIONS uri /liveness",
+                "http-check expect status 200-599",
+                "http-check connect default");
     }
 
     /** Whether it ends at poolers: whoever is connected to one may stay while its server is away. */
@@ -284,11 +311,16 @@ final class Haproxy {
 
     private String server(ServiceSpec service, Participant participant) {
         var member = participant.member();
-        return "server %s %s check port %d weight %d%s"
+        return "server %s %s check port %d%s weight %d%s"
                 .formatted(
                         member.instance(),
                         endpoint(member.address().value(), port(situation, service)),
                         situation.config().settings().restPort(),
+                        https(situation)
+                                .filter(tls -> tls.https().contains(member.instance()))
+                                .map(_ -> " check-ssl verify required ca-file %s verifyhost %s"
+                                        .formatted(ROOTS, member.instance()))
+                                .orElse(""),
                         participant.weight(),
                         participant.backup() ? " backup" : "");
     }

@@ -1,7 +1,6 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.AccessRules;
-import io.matriarch.agent.postgres.Certificate;
 import io.matriarch.agent.postgres.PasswordLookup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
@@ -13,7 +12,6 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
-import io.matriarch.protocol.spec.PoolerSpec.Encryption;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -21,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -97,7 +96,9 @@ final class Pgbouncer {
     private Sidecar sidecar(String name, int port, Optional<InstanceId> server, List<String> orders) {
         var config = situation.config();
         var files = new TreeMap<String, String>();
-        files.put("pgbouncer.ini", configuration(port, server.flatMap(this::connection)));
+        var tls = new PoolerTls(config, pooler, home());
+        files.putAll(tls.files());
+        files.put("pgbouncer.ini", configuration(port, server.flatMap(this::connection), tls.settings(server)));
         files.put("users.txt", users());
         var leads = server.equals(situation.leader());
         files.put(
@@ -139,7 +140,7 @@ final class Pgbouncer {
         return "host=%s port=%d".formatted(quoted(host), port);
     }
 
-    private String configuration(int port, Optional<String> connection) {
+    private String configuration(int port, Optional<String> connection, Map<String, String> tls) {
         var lines = new ArrayList<String>();
         lines.add("; Written by Matriarch; changes made here are lost.");
         lines.add("[databases]");
@@ -149,7 +150,9 @@ final class Pgbouncer {
                 .filter(user -> user.mode().isPresent() || user.most().isPresent())
                 .forEach(user -> lines.add(line(user)));
         lines.add("[pgbouncer]");
-        settings(port).forEach((name, value) -> lines.add(name + " = " + value));
+        var settings = settings(port);
+        settings.putAll(tls);
+        settings.forEach((name, value) -> lines.add(name + " = " + value));
         return String.join("\n", lines) + "\n";
     }
 
@@ -238,16 +241,6 @@ final class Pgbouncer {
         settings.put("tcp_keepintvl", "2");
         settings.put("tcp_keepcnt", "3");
         settings.put("tcp_user_timeout", "10000");
-        encryption().ifPresent(wanted -> {
-            var pair = Certificate.Pair.of(home());
-            settings.put("client_tls_sslmode", wanted == Encryption.REQUIRED ? "require" : "allow");
-            settings.put("client_tls_cert_file", pair.certificate().toString());
-            settings.put("client_tls_key_file", pair.key().toString());
-        });
-        // Another node's pooler is a server, too, and wants from this one what it wants from all.
-        settings.put(
-                "server_tls_sslmode",
-                encryption().filter(Encryption.REQUIRED::equals).isPresent() ? "require" : "disable");
         settings.put("log_connections", "0");
         settings.put("log_disconnections", "0");
         return settings;
@@ -261,17 +254,6 @@ final class Pgbouncer {
                 .listenAddresses(
                         config.address(),
                         config.members().stream().map(Member::address).toList());
-    }
-
-    /** A rule for those who encrypt would hold for nobody otherwise. */
-    private Optional<Encryption> encryption() {
-        return pooler.encryption()
-                .or(() -> pooler.access().stream()
-                        .flatMap(access -> access.rules().stream())
-                        .flatMap(rule -> rule.lines().stream())
-                        .filter(line -> line.type().equals("hostssl"))
-                        .findFirst()
-                        .map(_ -> Encryption.OFFERED));
     }
 
     private Stream<String> names(Predicate<RoleSpec> filter) {

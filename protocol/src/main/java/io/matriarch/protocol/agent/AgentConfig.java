@@ -33,6 +33,7 @@ import java.util.TreeMap;
  * @param etcdAccess by what etcd lets its clients in; absent where it talks to everybody
  * @param handsOff true while the agent is to start and reconfigure nothing; absent otherwise
  * @param issuedAt when the orchestrator issued it, by which a journal that is older than this file is recognized; absent in files of earlier releases
+ * @param tls absent where the cluster uses no issued certificates
  */
 public record AgentConfig(
         InstanceId instance,
@@ -52,7 +53,8 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> paused,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdAccess> etcdAccess,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> issuedAt) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> issuedAt,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsConfig> tls) {
 
     public AgentConfig {
         etcdEndpoints = List.copyOf(etcdEndpoints);
@@ -90,7 +92,74 @@ public record AgentConfig(
                 paused,
                 etcdAccess,
                 handsOff,
-                Optional.of(time));
+                Optional.of(time),
+                tls);
+    }
+
+    /** The same with a certificate. */
+    public AgentConfig with(TlsConfig other) {
+        return new AgentConfig(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                issuedAt,
+                Optional.of(other));
+    }
+
+    /** Without a certificate. */
+    public AgentConfig(
+            InstanceId instance,
+            NodeAddress address,
+            String baseDirectory,
+            Optional<String> binDirectory,
+            List<String> etcdEndpoints,
+            LeaseTimings lease,
+            ClusterSettings settings,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            Optional<BackupSecrets> backupSecrets,
+            Optional<SortedMap<DatabaseName, Secret>> baselines,
+            Optional<SystemIdentifier> former,
+            Optional<Boolean> paused,
+            Optional<EtcdAccess> etcdAccess,
+            Optional<Boolean> handsOff,
+            Optional<Instant> issuedAt) {
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                issuedAt,
+                Optional.empty());
     }
 
     /** Not issued yet. */
@@ -191,7 +260,8 @@ public record AgentConfig(
                 Optional.of(true),
                 etcdAccess,
                 Optional.of(true),
-                issuedAt);
+                issuedAt,
+                tls);
     }
 
     /** Of a cluster whose backups need no secrets. */

@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param contents what came of declared roles and databases, once that was seen to
  * @param altered what ALTER SYSTEM has set, in sentences, where there is any
  * @param slots users' replication slots, where there are any
+ * @param tls what it has loaded of its TLS configuration, where it has one
  */
 public record ParameterReport(
         Optional<String> declared,
@@ -31,7 +32,22 @@ public record ParameterReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> missing,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ContentsReport> contents,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsReport> tls) {
+
+    /** Of a server without an issued certificate. */
+    public ParameterReport(
+            Optional<String> declared,
+            SortedMap<String, String> pending,
+            List<String> held,
+            SortedMap<String, String> refused,
+            Optional<Integer> substitute,
+            Optional<List<String>> missing,
+            Optional<ContentsReport> contents,
+            Optional<List<String>> altered,
+            Optional<SlotReport> slots) {
+        this(declared, pending, held, refused, substitute, missing, contents, altered, slots, Optional.empty());
+    }
 
     /** Of a server on which ALTER SYSTEM has set nothing. */
     public ParameterReport(
@@ -77,7 +93,23 @@ public record ParameterReport(
                 missing,
                 contents,
                 altered,
-                Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)));
+                Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)),
+                tls);
+    }
+
+    /** The same with this TLS configuration. */
+    public ParameterReport with(TlsReport loaded) {
+        return new ParameterReport(
+                declared,
+                pending,
+                held,
+                refused,
+                substitute,
+                missing,
+                contents,
+                altered,
+                slots,
+                Optional.of(loaded).filter(some -> !some.equals(TlsReport.NONE)));
     }
 
     /** Whether the server has read what {@code settings} declare. */

@@ -164,7 +164,8 @@ public record ClusterSettings(
     public String parameterMark() {
         return mark(parameters + " archived=" + around().backups().isPresent()
                 + inside().tuning().map(TuningSpec::toString).orElse("")
-                + around().listen().map(" listens=%s"::formatted).orElse(""));
+                + around().listen().map(" listens=%s"::formatted).orElse("")
+                + (usesTls() ? " tls" : ""));
     }
 
     /** The same for all that these settings say of the inside of PostgreSQL: roles, databases, privileges and access. */
@@ -405,6 +406,16 @@ public record ClusterSettings(
     /** The declared value of {@code setting}, or its default; empty if it has neither. */
     public <T> Optional<T> value(NamedSetting<T> setting) {
         return setting.parser().apply(declared(setting).orElse(setting.byDefault()));
+    }
+
+    /** Whether PostgreSQL and PgBouncer serve issued certificates, and members verify each other. */
+    public boolean usesTls() {
+        return value(NamedSetting.TLS).orElse(false);
+    }
+
+    /** Whether the agents' REST port serves HTTPS. */
+    public boolean usesHttps() {
+        return value(NamedSetting.REST_TLS).orElse(false);
     }
 
     /** Whether no command may delete its data. */

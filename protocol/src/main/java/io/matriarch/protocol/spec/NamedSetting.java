@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,7 +12,7 @@ import java.util.function.Function;
 /**
  * An inventory key that is stored as text under its own name ({@link ClusterSettings#value}). Its declaration here is all that a new key
  * needs: parsing, the plan's diff, the journal, the agent's configuration and docs/inventory-keys.md follow from it. A host may have its own
- * value.
+ * value, unless the setting {@link #isClusterWide}.
  *
  * @param byDefault as it would be written in an inventory; empty for none
  * @param meaning one sentence for the reference
@@ -98,6 +99,42 @@ public record NamedSetting<T>(
             "an absolute path",
             NamedSetting::path);
 
+    public static final NamedSetting<Boolean> TLS = declare(
+            "pg_tls",
+            "",
+            "Issued certificates for PostgreSQL and PgBouncer, and verified TLS between members. If not set, a new cluster has it and an existing one stays as it is.",
+            "true or false",
+            NamedSetting::flag);
+
+    public static final NamedSetting<List<String>> TLS_NAMES = declare(
+            "pg_tls_names",
+            "",
+            "Further DNS names and addresses for the certificates, separated by commas.",
+            "host names or IP addresses separated by commas, such as db.example.com,10.10.10.5",
+            NamedSetting::hosts);
+
+    public static final NamedSetting<Boolean> REST_TLS = declare(
+            "patroni_ssl_enabled", "false", "HTTPS on the agent's REST port.", "true or false", NamedSetting::flag);
+
+    public static final NamedSetting<SslMode> UPSTREAM_SSLMODE = declare(
+            "pg_upstream_sslmode",
+            "prefer",
+            "`sslmode` of a standby cluster towards its upstream.",
+            "disable, prefer, require or verify-full",
+            SslMode::of);
+
+    public static final NamedSetting<String> UPSTREAM_SSLROOTCERT = declare(
+            "pg_upstream_sslrootcert",
+            "",
+            "File on each host with the upstream's root certificate; by default the CA of this cluster.",
+            "an absolute path",
+            NamedSetting::path);
+
+    /** Whether all members have the cluster's value, because each has to know what the others do. */
+    public boolean isClusterWide() {
+        return List.of(TLS, TLS_NAMES, REST_TLS).contains(this);
+    }
+
     /** Every one, in the order of the reference. */
     public static List<NamedSetting<?>> all() {
         return Collections.unmodifiableList(DECLARED);
@@ -116,6 +153,19 @@ public record NamedSetting<T>(
 
     private static Optional<String> path(String text) {
         return matching("(/(?!\\.\\.?(/|$))[\\w.@+-]+){1,32}/?").apply(text).map(path -> path.replaceFirst("/$", ""));
+    }
+
+    private static Optional<List<String>> hosts(String text) {
+        var hosts = List.of(text.strip().split("\\s*,\\s*", -1));
+        return Optional.of(hosts).filter(_ -> hosts.stream().allMatch(NamedSetting::isHost));
+    }
+
+    private static boolean isHost(String text) {
+        try {
+            return HostLine.isName(text) || new NodeAddress(text).isOfOneMachine();
+        } catch (IllegalArgumentException neither) {
+            return false;
+        }
     }
 
     private static Optional<Integer> port(String text) {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param parameters all of PostgreSQL's settings that differ from ours, by name, but for {@link #SHARED} ({@code pg_parameters})
  * @param access who may connect to its server ({@code pg_hba_rules})
  * @param accessToPooler who may connect to its pooler ({@code pgb_hba_rules})
- * @param named all declared values of {@link NamedSetting}s, by key
+ * @param named all declared values of {@link NamedSetting}s that are not cluster-wide, by key
  */
 public record OwnSettings(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> parameters,
@@ -33,6 +33,11 @@ public record OwnSettings(
             "max_prepared_transactions",
             "max_wal_senders",
             "max_worker_processes");
+
+    private static final List<String> CLUSTER_WIDE = NamedSetting.all().stream()
+            .filter(NamedSetting::isClusterWide)
+            .map(NamedSetting::key)
+            .toList();
 
     /** An instance like all others of its cluster. */
     public static final OwnSettings NONE = new OwnSettings(Optional.empty(), Optional.empty(), Optional.empty());
@@ -61,8 +66,12 @@ public record OwnSettings(
                         .pooler()
                         .map(_ -> accessToPooler(instance))
                         .filter(mine -> !mine.equals(accessToPooler(cluster))),
-                Optional.of(instance.named().orElseGet(TreeMap::new))
-                        .filter(_ -> !instance.named().equals(cluster.named())));
+                Optional.of(without(CLUSTER_WIDE, named(instance)))
+                        .filter(mine -> !mine.equals(without(CLUSTER_WIDE, named(cluster)))));
+    }
+
+    private static SortedMap<String, String> named(ClusterSettings settings) {
+        return settings.named().orElseGet(TreeMap::new);
     }
 
     private static SortedMap<String, String> without(List<String> names, SortedMap<String, String> parameters) {
@@ -81,7 +90,13 @@ public record OwnSettings(
 
     /** The settings of {@code cluster} as they are on the instance that these belong to. */
     public ClusterSettings over(ClusterSettings cluster) {
-        var settings = named.map(cluster::withNamed).orElse(cluster);
+        var settings = cluster;
+        if (named.isPresent()) {
+            var mine = new TreeMap<>(named(cluster));
+            mine.keySet().retainAll(CLUSTER_WIDE);
+            mine.putAll(named.get());
+            settings = settings.withNamed(mine);
+        }
         if (parameters.isPresent()) {
             var mine = new TreeMap<>(cluster.parameters());
             mine.keySet().retainAll(SHARED);

@@ -76,6 +76,9 @@ public record ParameterChange(List<String> names) {
         if (!before.around().listen().equals(after.around().listen())) {
             names.add("listen_addresses");
         }
+        if (before.usesTls() != after.usesTls()) {
+            names.add("ssl");
+        }
         if (!before.inside().tuning().equals(after.inside().tuning())) {
             TuningSpec.READ_AT_START.stream()
                     .filter(name -> !after.parameters().containsKey(name))

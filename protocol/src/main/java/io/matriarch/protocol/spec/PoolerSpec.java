@@ -65,6 +65,9 @@ public record PoolerSpec(
 
     /** Whether clients encrypt. */
     public enum Encryption {
+        /** None, although the cluster uses TLS. */
+        @JsonProperty("disabled")
+        DISABLED,
         /** Those that want to. */
         @JsonProperty("offered")
         OFFERED,

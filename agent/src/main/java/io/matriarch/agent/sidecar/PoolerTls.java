@@ -1,0 +1,80 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.postgres.Certificate;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.TlsConfig;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.PoolerSpec;
+import io.matriarch.protocol.spec.PoolerSpec.Encryption;
+import io.matriarch.protocol.spec.SslMode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** TLS of a PgBouncer: towards its clients, and towards the pooler of another member. */
+record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
+
+    private static final String CERTIFICATE = "instance.crt";
+    private static final String KEY = "instance.key";
+    private static final String ROOTS = "root.crt";
+
+    /** The issued certificate is among the pooler's own files, so a renewal is a changed configuration and causes a reload. */
+    Map<String, String> files() {
+        return issued().map(tls -> Map.of(
+                        CERTIFICATE, tls.certificate().chainPem(),
+                        KEY, tls.certificate().keyPem().value(),
+                        ROOTS, tls.trustedPem()))
+                .orElse(Map.of());
+    }
+
+    /** @param server the member that this pooler leads to */
+    Map<String, String> settings(Optional<InstanceId> server) {
+        var settings = new TreeMap<String, String>();
+        var clients = towardsClients();
+        if (clients != Encryption.DISABLED) {
+            var selfSigned = Certificate.Pair.of(home);
+            var isIssued = issued().isPresent();
+            settings.put("client_tls_sslmode", clients == Encryption.REQUIRED ? "require" : "allow");
+            settings.put(
+                    "client_tls_cert_file",
+                    isIssued ? CERTIFICATE : selfSigned.certificate().toString());
+            settings.put(
+                    "client_tls_key_file", isIssued ? KEY : selfSigned.key().toString());
+        }
+        var mode = towards(server, clients);
+        settings.put("server_tls_sslmode", mode.word());
+        if (mode == SslMode.VERIFY_FULL) {
+            settings.put("server_tls_ca_file", ROOTS);
+        }
+        if (mode != SslMode.DISABLE && issued().isPresent()) {
+            // With server TLS, older versions retire all server connections at every reload. Sessions have to outlast a
+            // renewal.
+            settings.put("server_fast_close", "0");
+        }
+        return settings;
+    }
+
+    private SslMode towards(Optional<InstanceId> server, Encryption clients) {
+        // Another member's pooler wants from this one what it wants from all clients.
+        var least = clients == Encryption.REQUIRED ? SslMode.REQUIRE : SslMode.DISABLE;
+        return server.filter(member -> !member.equals(config.instance()) && clients != Encryption.DISABLED)
+                .flatMap(member -> issued().map(tls -> tls.towardsPoolerOf(member)))
+                .filter(mode -> mode.compareTo(least) > 0)
+                .orElse(least);
+    }
+
+    /** A rule for encrypted connections would match nobody if TLS were not offered. */
+    private Encryption towardsClients() {
+        var hasRule = pooler.access().stream()
+                .flatMap(access -> access.rules().stream())
+                .flatMap(rule -> rule.lines().stream())
+                .anyMatch(line -> line.type().equals("hostssl"));
+        var declared = pooler.encryption().orElse(issued().isPresent() ? Encryption.OFFERED : Encryption.DISABLED);
+        return declared == Encryption.DISABLED && hasRule ? Encryption.OFFERED : declared;
+    }
+
+    private Optional<TlsConfig> issued() {
+        return config.tls().filter(tls -> tls.mode() != TlsConfig.Mode.OFF);
+    }
+}
