@@ -17,6 +17,7 @@ import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
+import io.matriarch.inventory.TlsDefaults;
 import io.matriarch.inventory.UnsaidBackups;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
@@ -152,7 +153,7 @@ final class ApplyResource {
     private Draft draft(Inventory declared, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
         var current = new TreeMap<ClusterName, ClusterState>();
         views.forEach(view -> current.put(view.state().name(), view.state()));
-        var inventory = UnsaidBackups.decided(declared, current);
+        var inventory = TlsDefaults.decided(UnsaidBackups.decided(declared, current), current);
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         views.forEach(view -> parameters.putAll(view.parameters()));
         return switch (ApplyPlan.of(inventory, current, parameters, clock.instant())) {

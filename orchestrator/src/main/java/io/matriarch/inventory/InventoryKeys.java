@@ -149,9 +149,17 @@ final class InventoryKeys {
         declareContents();
         declareServices();
         declareMonitoringAndBackups();
-        NamedSetting.all()
-                .forEach(setting -> declare(key(setting.key(), CLUSTER_OR_HOST, setting.byDefault(), setting.meaning())
-                        .shownAs(settings -> settings.declared(setting))));
+        NamedSetting.all().forEach(setting -> declare(named(setting)));
+    }
+
+    private static InventoryKey named(NamedSetting<?> setting) {
+        if (!setting.isClusterWide()) {
+            return key(setting.key(), CLUSTER_OR_HOST, setting.byDefault(), setting.meaning())
+                    .shownAs(settings -> settings.declared(setting));
+        }
+        return key(setting.key(), CLUSTER, setting.byDefault(), setting.meaning())
+                .comparedBy(settings -> settings.value(setting))
+                .shownAs(settings -> setting.equals(NamedSetting.TLS) ? settings.usesTls() : settings.value(setting));
     }
 
     private InventoryKeys() {}
@@ -273,11 +281,16 @@ final class InventoryKeys {
                 CLUSTER,
                 "pgbouncer",
                 "Default destination of services: `pgbouncer` or `postgres`."));
-        declare(key("pgbouncer_sslmode", CLUSTER, "disable", "TLS between clients and PgBouncer.")
+        declare(key(
+                        "pgbouncer_sslmode",
+                        CLUSTER,
+                        "",
+                        "TLS between clients and PgBouncer; by default `allow` with `pg_tls`, otherwise `disable`.")
                 .shownAs(settings -> settings.around()
                         .pooler()
-                        .map(pooler ->
-                                pooler.encryption().map(InventoryKeys::lower).orElse("disable"))));
+                        .map(pooler -> pooler.encryption()
+                                .map(InventoryKeys::lower)
+                                .orElse(settings.usesTls() ? "offered" : "disable"))));
         declare(key("pg_vip_enabled", CLUSTER, false, "Give the primary's host a virtual IP."));
         declare(key("pg_vip_address", CLUSTER, "", "The virtual IP with its prefix length."));
         declare(key("pg_vip_interface", CLUSTER, "auto", "Network interface of the virtual IP."));

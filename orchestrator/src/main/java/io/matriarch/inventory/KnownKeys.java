@@ -23,7 +23,7 @@ final class KnownKeys {
     private static final TreeSet<String> LATER = new TreeSet<>(
             """
             pg_shard pg_group pg_mode pg_instances pg_rto_plan
-            patroni_enabled patroni_mode patroni_watchdog_mode patroni_ssl_enabled patroni_log_dir patroni_username
+            patroni_enabled patroni_mode patroni_watchdog_mode patroni_log_dir patroni_username
             patroni_password pg_service_provider
             pg_localhost
             pgbouncer_log_dir

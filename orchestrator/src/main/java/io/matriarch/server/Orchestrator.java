@@ -95,7 +95,7 @@ public final class Orchestrator implements AutoCloseable {
         var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
         log.info("the CA is valid until {}", authority.notAfter());
         var leaders = keep(new EtcdLeaderWatch(settings.installation().etcd(), Ticker.system()));
-        var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system());
+        var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system(), authority);
         var connector =
                 keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
         var clustering = keep(Clustering.of(settings, journal));

@@ -21,23 +21,33 @@ final class ScrapeTargets {
     /** The text of a file, in YAML. Everything in quotes: a cluster may be called "off" or "1e3". */
     static String of(ClusterState state) {
         return state.instances().values().stream()
-                .map(instance -> group(instance, ports(state.settings())))
+                .map(instance -> groups(instance, state.settings()))
                 .collect(Collectors.joining());
     }
 
-    private static String group(InstanceState instance, List<Port> ports) {
+    /** The scheme is a label of a whole group. */
+    private static String groups(InstanceState instance, ClusterSettings settings) {
+        var ports = ports(settings);
+        return settings.usesHttps()
+                ? group(instance, ports.subList(0, 1), ", __scheme__: \"https\"")
+                        + group(instance, ports.subList(1, ports.size()), "")
+                : group(instance, ports, "");
+    }
+
+    private static String group(InstanceState instance, List<Port> ports, String moreLabels) {
         var address = instance.spec().address();
         var targets = ports.stream()
                 .map(port -> "    - \"%s:%d\" # %s%n".formatted(address.inUrl(), port.number(), port.whose()))
                 .collect(Collectors.joining());
         return """
-                - labels: { cls: "%s", ins: "%s", ip: "%s", job: "pgsql" }
+                - labels: { cls: "%s", ins: "%s", ip: "%s", job: "pgsql"%s }
                   targets:
-                %s""".formatted(instance.id().cluster(), instance.id(), address, targets);
+                %s""".formatted(instance.id().cluster(), instance.id(), address, moreLabels, targets);
     }
 
     private record Port(int number, String whose) {}
 
+    /** The agent's comes first. */
     private static List<Port> ports(ClusterSettings settings) {
         var ports = new ArrayList<Port>();
         ports.add(new Port(settings.restPort(), "agent"));

@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.tls.CertificateAuthority;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -35,16 +36,34 @@ public final class ConfigurationGuard {
     private final SecretStore secrets;
     private final History history;
     private final IssuedConfigurations issued;
+    private final Optional<InstanceCertificates> certificates;
 
     private final Set<InstanceId> inspected = ConcurrentHashMap.newKeySet();
     private final Set<ClusterName> passwordsReplaced = ConcurrentHashMap.newKeySet();
     private final Map<InstanceId, HostConfiguration> newerOnHost = new ConcurrentHashMap<>();
     private final Map<ClusterName, NewerConfiguration> newestInCluster = new ConcurrentHashMap<>();
 
+    /** One whose configurations have no certificates. */
     public ConfigurationGuard(SecretStore secrets, History history, InstantSource clock) {
+        this(secrets, history, clock, Optional.empty());
+    }
+
+    /** @param authority issues the certificates of instances */
+    public ConfigurationGuard(
+            SecretStore secrets, History history, InstantSource clock, CertificateAuthority authority) {
+        this(secrets, history, clock, Optional.of(new InstanceCertificates(secrets, authority, clock)));
+    }
+
+    private ConfigurationGuard(
+            SecretStore secrets, History history, InstantSource clock, Optional<InstanceCertificates> certificates) {
+        this.certificates = certificates;
         this.secrets = secrets;
         this.history = history;
         this.issued = new IssuedConfigurations(secrets, clock);
+    }
+
+    Optional<InstanceCertificates> certificates() {
+        return certificates;
     }
 
     /** Once is enough: from then on the host has its configurations from this journal. */
@@ -53,9 +72,9 @@ public final class ConfigurationGuard {
     }
 
     void inspect(NodeProfile profile, Optional<HostConfiguration> found) {
-        found.filter(host -> host.config().instance().equals(profile.instance()))
-                .filter(host -> !isReplaceable(profile, host))
-                .ifPresent(host -> keep(profile, host));
+        var own = found.filter(host -> host.config().instance().equals(profile.instance()));
+        own.ifPresent(host -> certificates.ifPresent(all -> all.inspect(host.config())));
+        own.filter(host -> !isReplaceable(profile, host)).ifPresent(host -> keep(profile, host));
         inspected.add(profile.instance());
     }
 
@@ -109,13 +128,20 @@ public final class ConfigurationGuard {
         return Optional.ofNullable(newerOnHost.get(profile.instance()))
                 .filter(_ -> finding(profile).isPresent())
                 .map(HostConfiguration::config)
-                .orElseGet(() -> issued.issue(declared, profile, removed));
+                .orElseGet(() -> certified(issued.issue(declared, profile, removed), profile));
+    }
+
+    /** The certificate is no part of the recorded issue: a renewal does not make a backup of the journal outdated. */
+    private AgentConfig certified(AgentConfig config, NodeProfile profile) {
+        return certificates.flatMap(all -> all.of(profile)).map(config::with).orElse(config);
     }
 
     boolean allows(NodeProfile profile, ToAgent message) {
-        return message instanceof ToAgent.RequestReport
-                || message instanceof ToAgent.FindDrift
-                || finding(profile).isEmpty();
+        return message instanceof ToAgent.RequestReport || message instanceof ToAgent.FindDrift || !isOutdated(profile);
+    }
+
+    boolean isOutdated(NodeProfile profile) {
+        return finding(profile).isPresent();
     }
 
     /** Whether a finding is still in force is left to the cluster actor. */

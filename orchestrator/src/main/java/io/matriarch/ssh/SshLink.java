@@ -5,6 +5,7 @@ import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.ssh.AgentChannel.Inbound;
@@ -41,6 +42,9 @@ final class SshLink implements Link {
         /** Completed by the speaking thread, because the secret store blocks. */
         record Configure(NodeProfile profile) implements Outbound {}
 
+        /** The same for the last profile. */
+        record Reconfigure() implements Outbound {}
+
         record End() implements Outbound {}
     }
 
@@ -50,6 +54,11 @@ final class SshLink implements Link {
     private final Consumer<LinkEvent> listener;
     private final BlockingQueue<Outbound> outbound = new ArrayBlockingQueue<>(UNSENT_MESSAGES);
     private final CountDownLatch heardOut = new CountDownLatch(1);
+
+    private final Optional<TlsRefresh> tls;
+
+    /** The last profile that the agent was sent. */
+    private volatile NodeProfile current;
 
     /** Guarded by this: whether the listener has heard the last word, or wants to hear none. */
     private boolean over;
@@ -66,6 +75,13 @@ final class SshLink implements Link {
         this.connector = connector;
         this.profile = profile;
         this.listener = listener;
+        this.current = profile;
+        this.tls = connector
+                .configs()
+                .guard()
+                .certificates()
+                .map(certificates ->
+                        new TlsRefresh(certificates, connector::start, () -> enqueue(new Outbound.Reconfigure())));
     }
 
     @Override
@@ -171,15 +187,22 @@ final class SshLink implements Link {
             var inbound = channel.receive();
             ssh.noteReceived();
             switch (inbound) {
-                case Inbound.Said(var message) ->
-                    tell(new LinkEvent.Received(connector.configs().guard().annotated(profile.instance(), message)));
+                case Inbound.Said(var message) -> received(message);
                 case Inbound.Ended(var why) -> throw new SshFailure(Reach.AGENT_UNREACHABLE, why);
                 case Inbound.Broken(var why) -> throw new SshFailure(Reach.HOST_UNREACHABLE, why);
             }
         }
     }
 
-    private void say(AgentChannel channel, NodeProfile current, ToAgent message) throws IOException {
+    private void received(FromAgent message) {
+        var guard = connector.configs().guard();
+        tell(new LinkEvent.Received(guard.annotated(profile.instance(), message)));
+        if (message instanceof FromAgent.Reported(var report) && !guard.isOutdated(current)) {
+            tls.ifPresent(refresh -> refresh.reported(current, report));
+        }
+    }
+
+    private void say(AgentChannel channel, ToAgent message) throws IOException {
         if (!connector.configs().guard().allows(current, message)) {
             return;
         }
@@ -190,15 +213,16 @@ final class SshLink implements Link {
     }
 
     private void speak(AgentChannel channel) {
-        var current = profile;
         try {
             while (true) {
                 switch (outbound.take()) {
-                    case Outbound.Say(var message) -> say(channel, current, message);
+                    case Outbound.Say(var message) -> say(channel, message);
                     case Outbound.Configure(var changed) -> {
                         current = changed;
                         channel.send(new ToAgent.Configure(connector.configs().of(changed)));
                     }
+                    case Outbound.Reconfigure() ->
+                        channel.send(new ToAgent.Configure(connector.configs().of(current)));
                     case Outbound.End() -> {
                         channel.finish();
                         return;

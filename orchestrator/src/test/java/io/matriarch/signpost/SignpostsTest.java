@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -32,7 +33,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +96,22 @@ class SignpostsTest {
                     - "[fd00::12]:9631" # PgBouncer
                     - "[fd00::12]:9101" # HAProxy
                     - "[fd00::12]:9080" # logs
+                """);
+    }
+
+    @Test
+    void onlyTheAgentIsScrapedOverHttps() {
+        var state = cluster(Periphery.NONE).state();
+        var https = state.settings().withNamed(new TreeMap<>(Map.of("patroni_ssl_enabled", "true")));
+
+        assertThat(ScrapeTargets.of(state.evolve(new ClusterReconfigured(https, THEN))))
+                .startsWith("""
+                - labels: { cls: "pg-test", ins: "pg-test-1", ip: "10.10.10.11", job: "pgsql", __scheme__: "https" }
+                  targets:
+                    - "10.10.10.11:8008" # agent
+                - labels: { cls: "pg-test", ins: "pg-test-1", ip: "10.10.10.11", job: "pgsql" }
+                  targets:
+                    - "10.10.10.11:9080" # logs
                 """);
     }
 
