@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
             "  matriarch journal backup journal.bak --overwrite --output json",
             "  matriarch journal backup journal.bak --config /etc/matriarch/matriarch.conf",
             "",
-            "The file holds the clusters' passwords unencrypted, and gets mode 0600.",
-            "JSON output is {file, bytes, rows}; rows is the number of rows by table."
+            "The file gets mode 0600. It does not hold the key of its secrets (matriarch.journal.key-file): keep that too.",
+            "JSON output is {file, bytes, rows, keyId}; rows is the number of rows by table."
         })
 final class JournalBackupCommand extends JournalSubcommand {
 
@@ -49,11 +49,29 @@ final class JournalBackupCommand extends JournalSubcommand {
 
     @Override
     Result run(Progress progress) {
-        var rows = new BackupFile(file).write(source(progress), overwrite, progress);
+        var contents = new BackupFile(file).create(source(progress), overwrite, progress);
+        var rows = contents.rows();
         var bytes = file.toFile().length();
+        var json = json(rows).put("file", file.toString()).put("bytes", bytes);
+        contents.keyId().ifPresent(id -> json.put("keyId", id));
+        var key = contents.keyId()
+                .map(this::keepKey)
+                .orElse("warning: the secrets in this file are not encrypted; set matriarch.journal.key-file");
         return new Result(
-                List.of("wrote %s, %d bytes".formatted(file, bytes), sentence(rows)),
-                json(rows).put("file", file.toString()).put("bytes", bytes));
+                List.of(
+                        "wrote %s, %d bytes".formatted(file, bytes),
+                        sentence(rows),
+                        key,
+                        "also keep: the server's configuration file, the SSH key and certificates that it names, and the inventory"),
+                json);
+    }
+
+    private String keepKey(String id) {
+        var where = config == null
+                ? "matriarch.journal.key-file on the orchestrator, by default journal.key beside the journal"
+                : journalOf(config).keyFile().path().toString();
+        return "keep the key file apart from this backup: its secrets cannot be read without key %s (%s)"
+                .formatted(id, where);
     }
 
     private BackupFile.Source source(Progress progress) {

@@ -2,7 +2,11 @@ package io.matriarch.cli;
 
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
+import io.matriarch.persistence.secret.KeyTransfer;
+import io.matriarch.runtime.SecureChance;
 import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,7 +20,8 @@ import picocli.CommandLine.Option;
             "  matriarch journal migrate --from matriarch.conf --to postgresql.conf",
             "",
             "The source is kept. A target that has data is refused, and nothing is changed.",
-            "JSON output is {journal, rows, clusters}; clusters is the number of events by cluster."
+            "Secrets are re-encrypted with the target's key; a target without a key file gets the source's key.",
+            "JSON output is {journal, rows, clusters, keyId, keyFile, keyMissing}; clusters is the number of events by cluster."
         })
 final class JournalMigrateCommand extends JournalSubcommand {
 
@@ -36,6 +41,12 @@ final class JournalMigrateCommand extends JournalSubcommand {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Path to;
 
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "Key file of the source (default: the one that --from names).")
+    private @Nullable Path keyFile;
+
     JournalMigrateCommand(Shell shell) {
         super(shell);
     }
@@ -44,10 +55,12 @@ final class JournalMigrateCommand extends JournalSubcommand {
     Result run(Progress progress) {
         var source = journalOf(from);
         var target = journalOf(to);
+        var sourceKey = existingKeyFile(keyFile).orElse(source.keyFile().path());
+        var key = new KeyTransfer(Optional.of(sourceKey), target.keyFile().path(), SecureChance.system());
         return copied(
                 "migrated " + source.url(),
                 target,
-                JournalCopy.migrate(source, target, progress),
+                JournalCopy.migrate(source, target, key, progress),
                 "next: start the orchestrator with " + to);
     }
 }

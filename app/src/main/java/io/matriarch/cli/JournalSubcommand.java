@@ -9,13 +9,16 @@ import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.persistence.secret.EncryptionKey;
+import io.matriarch.persistence.secret.KeyTransfer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** What the subcommands of {@code journal} share. Database credentials come from configuration files, never from arguments. */
@@ -79,15 +82,14 @@ abstract class JournalSubcommand implements Callable<Integer> {
 
     /** The journal that {@code matriarch server --config file} would use. */
     JournalConfig journalOf(Path file) {
-        var journal = switch (ConfigLoader.load(file, shell.environment())) {
-            case ConfigReading.Loaded loaded -> loaded.config().journal();
+        var config = switch (ConfigLoader.load(file, shell.environment())) {
+            case ConfigReading.Loaded loaded -> loaded.config();
             case ConfigReading.Invalid(var errors) ->
                 throw CliFailure.failed(
                         errors.stream().map(ConfigError::sentence).collect(Collectors.joining("\n")));
         };
         try {
-            return new JournalConfig(
-                    journal.url(), journal.user().orElse(""), journal.password().orElse(new Secret("")));
+            return config.journalConfig();
         } catch (IllegalArgumentException invalid) {
             throw CliFailure.failed("%s: matriarch.journal.url: %s".formatted(file, invalid.getMessage()));
         }
@@ -113,7 +115,40 @@ abstract class JournalSubcommand implements Callable<Integer> {
                 copied.events().values().stream().mapToLong(Long::longValue).sum();
         var verified = "verified by replay: clusters %d, events %d"
                 .formatted(copied.events().size(), events);
+        var key = copied.key().orElseThrow();
+        var keyFile = target.keyFile().path();
+        key.keyId()
+                .ifPresent(id -> json.put("keyId", id)
+                        .put("keyFile", keyFile.toString())
+                        .put("keyMissing", key.outcome() == KeyTransfer.Outcome.KEY_MISSING));
         return new Result(
-                List.of("%s to %s".formatted(what, target.url()), sentence(copied.rows()), verified, next), json);
+                List.of(
+                        "%s to %s".formatted(what, target.url()),
+                        sentence(copied.rows()),
+                        verified,
+                        sentence(key, keyFile),
+                        next),
+                json);
+    }
+
+    private static String sentence(KeyTransfer.Result key, Path file) {
+        var id = key.keyId().orElse("");
+        return switch (key.outcome()) {
+            case UNENCRYPTED -> "secrets: unencrypted until an orchestrator with a key file starts";
+            case SAME_KEY -> "secrets: encrypted with key %s in %s".formatted(id, file);
+            case KEY_COPIED -> "secrets: copied key %s to %s; every orchestrator needs this file".formatted(id, file);
+            case REENCRYPTED -> "secrets: re-encrypted with key %s in %s".formatted(id, file);
+            case KEY_MISSING ->
+                "warning: the secrets are encrypted with key %s; the orchestrator will not start until you copy that key to %s"
+                        .formatted(id, file);
+        };
+    }
+
+    /** @param given the value of {@code --key-file} */
+    static Optional<Path> existingKeyFile(@Nullable Path given) {
+        if (given != null && EncryptionKey.read(given).isEmpty()) {
+            throw CliFailure.failed("--key-file: %s does not exist".formatted(given));
+        }
+        return Optional.ofNullable(given);
     }
 }

@@ -9,6 +9,7 @@ import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.secret.JdbcSecretStore;
+import io.matriarch.persistence.secret.SecretEncryption;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.Sleeper;
@@ -81,6 +82,33 @@ final class JournalCommandTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)))
                     .isEqualTo("rw-------");
         }
+    }
+
+    @Test
+    void saysWhichKeyABackupNeeds() throws IOException {
+        var opened = SecretEncryption.open(JournalConfig.inFile(directory.resolve("first")), false, new SecureRandom());
+        try (var _ = opened.database()) {
+            opened.store().put(new ClusterName("pg-test"), "postgres", new Secret("hidden"));
+        }
+        var id = opened.keyId().orElseThrow();
+        var key = directory.resolve("first.key");
+
+        assertThat(journal("backup", file, "--config", config("first")).out())
+                .contains(id, key.toString(), "also keep");
+        assertThat(journal("restore", file, "--config", config("second")).out())
+                .contains("will not start until you copy that key to " + directory.resolve("second.key"));
+        assertFails(
+                "nowhere.key does not exist",
+                "restore",
+                file,
+                "--config",
+                config("third"),
+                "--key-file",
+                "nowhere.key");
+        assertThat(journal("restore", file, "--config", config("third"), "--key-file", key.toString())
+                        .out())
+                .contains("copied key " + id);
+        assertThat(directory.resolve("third.key")).hasSameTextualContentAs(key);
     }
 
     @Test

@@ -106,10 +106,15 @@ final class OrchestratorsLab implements AutoCloseable {
         for (var node : nodes) {
             node.configure(Files.readString(workplace.configuration())
                     + """
-                    matriarch.journal { url = "%s", user = "%2$s", password = "%2$s" }
+                    matriarch.journal { url = "%s", user = "%2$s", password = "%2$s", key-file = "%5$s" }
                     matriarch.cluster.seeds = [%3$s]
                     %4$s
-                    """.formatted(servers.url(database), servers.login(), seeds, more));
+                    """.formatted(
+                                    servers.url(database),
+                                    servers.login(),
+                                    seeds,
+                                    more,
+                                    workplace.orchestrator().resolve("journal.key")));
         }
     }
 

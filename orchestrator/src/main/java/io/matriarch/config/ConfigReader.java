@@ -111,7 +111,8 @@ final class ConfigReader {
                         "jdbc:h2:... or jdbc:postgresql://..., without a password (use journal.password)",
                         this::journalUrl),
                 settings.optional("journal.user", "a name", text -> SettingReader.matching(text, ".{1,256}")),
-                settings.secret("journal.password", "text", "(?s).{0,1024}"));
+                settings.secret("journal.password", "text", "(?s).{0,1024}"),
+                settings.optional("journal.key-file", "a path", this::path));
     }
 
     private String journalUrl(String text) {

@@ -1,5 +1,7 @@
 package io.matriarch.config;
 
+import io.matriarch.persistence.journal.JournalConfig;
+import io.matriarch.persistence.journal.KeyFile;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -60,7 +62,24 @@ public record MatriarchConfig(
     }
 
     /** Where events are kept. The URL never holds a password. */
-    public record Journal(String url, Optional<String> user, Optional<Secret> password) {}
+    public record Journal(String url, Optional<String> user, Optional<Secret> password, Optional<Path> keyFile) {
+
+        /** With the default key file. */
+        public Journal(String url, Optional<String> user, Optional<Secret> password) {
+            this(url, user, password, Optional.empty());
+        }
+    }
+
+    /** @throws IllegalArgumentException if the URL is not that of a journal */
+    public JournalConfig journalConfig() {
+        return new JournalConfig(
+                journal.url(),
+                journal.user().orElse(""),
+                journal.password().orElse(new Secret("")),
+                journal.keyFile()
+                        .map(file -> new KeyFile(file, true))
+                        .orElseGet(() -> JournalConfig.defaultKeyFile(journal.url(), dataDirectory)));
+    }
 
     /**
      * Where leases are kept.

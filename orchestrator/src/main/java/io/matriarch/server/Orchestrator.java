@@ -19,13 +19,14 @@ import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.journal.JdbcIdempotencyKeys;
 import io.matriarch.persistence.journal.JdbcJournalHead;
-import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.projection.JournalEventFeed;
-import io.matriarch.persistence.secret.JdbcSecretStore;
+import io.matriarch.persistence.secret.KeyedFingerprints;
+import io.matriarch.persistence.secret.SecretEncryption;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.secret.SharedKeyAgreement;
 import io.matriarch.signpost.OrchestratorTargets;
 import io.matriarch.signpost.SignpostKeeper;
 import io.matriarch.ssh.ConfigurationGuard;
@@ -87,11 +88,15 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     private void open(OrchestratorSettings settings) {
-        var journal = keep(JournalDatabase.open(settings.journal()));
+        var encryption = SecretEncryption.open(
+                settings.journal(),
+                settings.journal().canBeShared() && !settings.seeds().isEmpty(),
+                SecureChance.system());
+        var journal = keep(encryption.database());
         var blocking = keep(Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("blocking-", 0).factory()));
         var eventLog = new JdbcEventLog(journal.dataSource());
-        var secrets = new JdbcSecretStore(journal.dataSource(), SecureChance.system());
+        var secrets = encryption.store();
         var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
         log.info("the CA is valid until {}", authority.notAfter());
         var leaders = keep(new EtcdLeaderWatch(settings.installation().etcd(), Ticker.system()));
@@ -100,7 +105,8 @@ public final class Orchestrator implements AutoCloseable {
                 keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
         var clustering = keep(Clustering.of(settings, journal));
         var peerTls = PeerTls.setup(authority, secrets, settings.remoteHost(), SecureChance.system());
-        var system = startAkka(settings, journal, clustering, peerTls);
+        var system = startAkka(settings, encryption, clustering, peerTls);
+        keep(SharedKeyAgreement.begin(encryption, system, Pause.real()));
         var chance = RandomGenerator.of("L64X128MixRandom");
         var surroundings = new Surroundings(
                 connector,
@@ -125,7 +131,10 @@ public final class Orchestrator implements AutoCloseable {
                                 settings.installation().etcd(),
                                 () -> ready.get() && clustering.isServing(),
                                 InstantSource.system(),
-                                new JdbcIdempotencyKeys(journal.dataSource()))),
+                                new KeyedFingerprints(
+                                        new JdbcIdempotencyKeys(journal.dataSource()),
+                                        secrets,
+                                        SecureChance.system()))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
@@ -162,10 +171,12 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     private ActorSystem<Void> startAkka(
-            OrchestratorSettings settings, JournalDatabase journal, Clustering clustering, Setup peerTls) {
+            OrchestratorSettings settings, SecretEncryption encryption, Clustering clustering, Setup peerTls) {
+        var journal = encryption.database();
         // The libraries' own defaults come last: they would hide what the journal says of itself.
         var config = clustering
                 .akkaConfig()
+                .withFallback(SharedKeyAgreement.akkaConfig(encryption))
                 .withFallback(akkaConfig(settings))
                 .withFallback(journal.akkaConfig())
                 .withFallback(ConfigFactory.defaultReference())

@@ -9,7 +9,6 @@ import io.matriarch.config.MatriarchConfig;
 import io.matriarch.http.HttpSettings;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.EtcdClientFiles;
-import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
@@ -104,10 +103,7 @@ public final class Server {
         var remote = config.cluster().listen();
         return new OrchestratorSettings(
                 new HttpSettings(listen.host(), listen.port(), token(config.http())),
-                new JournalConfig(
-                        config.journal().url(),
-                        config.journal().user().orElse(""),
-                        config.journal().password().orElse(new Secret(""))),
+                config.journalConfig(),
                 ssh(config.ssh()),
                 new AgentInstallation(
                         config.node().baseDirectory(),

@@ -73,6 +73,7 @@ class MatriarchConfigTest {
                         "http.listen",
                         "http.token",
                         "http.token-file",
+                        "journal.key-file",
                         "journal.password",
                         "journal.url",
                         "journal.user",

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** A backup on disk. Every method may throw {@link JournalException}, whose message names the file. */
@@ -31,6 +32,19 @@ public record BackupFile(Path path) {
      * @return the number of rows in each table
      */
     public SortedMap<String, Long> write(Source source, boolean overwrite, Progress progress) {
+        return create(source, overwrite, progress).rows();
+    }
+
+    /**
+     * What a backup holds.
+     *
+     * @param rows by table
+     * @param keyId of the key that its secrets are encrypted with, which it does not hold
+     */
+    public record Contents(SortedMap<String, Long> rows, Optional<String> keyId) {}
+
+    /** As {@link #write}. */
+    public Contents create(Source source, boolean overwrite, Progress progress) {
         if (Files.isDirectory(path)) {
             throw failure("is a directory; expected the name of a file");
         }
@@ -52,7 +66,7 @@ public record BackupFile(Path path) {
                 }
                 var census = census(part, progress);
                 publish(part, directory, overwrite);
-                return census.rowsByTable();
+                return new Contents(census.rowsByTable(), census.keyId());
             } finally {
                 Files.deleteIfExists(part);
             }

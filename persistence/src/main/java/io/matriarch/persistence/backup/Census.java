@@ -1,5 +1,6 @@
 package io.matriarch.persistence.backup;
 
+import io.matriarch.persistence.secret.SecretTable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,8 @@ final class Census implements Rows.Sink {
             new DataOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     private Table current = new Table(List.of());
     private int schemaVersion;
+    private int secretColumn = -1;
+    private Optional<String> keyId = Optional.empty();
 
     @Override
     public void begin(int version) {
@@ -60,6 +64,7 @@ final class Census implements Rows.Sink {
     public void table(String name, List<String> columns) {
         current = new Table(columns);
         tables.put(name, current);
+        secretColumn = name.equals(SecretTable.NAME) ? columns.indexOf(SecretTable.VALUE_COLUMN) : -1;
     }
 
     @Override
@@ -70,8 +75,16 @@ final class Census implements Rows.Sink {
                 current.highest[i] = Math.max(current.highest[i], number);
             }
         }
+        if (keyId.isEmpty() && secretColumn >= 0 && values.get(secretColumn) instanceof String stored) {
+            keyId = SecretTable.keyIdOf(stored);
+        }
         current.rows++;
         current.hash = current.hash.add(new BigInteger(digest.digest()));
+    }
+
+    /** The key that the secrets are encrypted with. */
+    Optional<String> keyId() {
+        return keyId;
     }
 
     int schemaVersion() {

@@ -6,6 +6,8 @@ import io.matriarch.persistence.audit.UnreadableEventException;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.persistence.journal.Transactions;
+import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,8 +32,25 @@ public final class JournalCopy {
      *
      * @param rows by table
      * @param events of each cluster; all of them have been replayed
+     * @param key what was done about the key of its secrets; empty where that was not asked for
      */
-    public record Copied(SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events) {}
+    public record Copied(
+            SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, Optional<KeyTransfer.Result> key) {
+
+        public Copied(SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events) {
+            this(rows, events, Optional.empty());
+        }
+    }
+
+    /** The last step of a copy, inside its transaction. */
+    private interface KeyStep extends Transactions.Work<Optional<KeyTransfer.Result>> {
+
+        KeyStep NONE = _ -> Optional.empty();
+
+        static KeyStep of(KeyTransfer transfer) {
+            return connection -> Optional.of(transfer.run(connection));
+        }
+    }
 
     /** Writes the journal as of one moment, while others go on writing to it. Leaves {@code out} open. */
     public static void backup(DataSource journal, OutputStream out, Progress progress) throws IOException {
@@ -52,9 +71,18 @@ public final class JournalCopy {
 
     /** Loads a backup into an empty journal, completely or not at all. The file is checked before the database is opened. */
     public static Copied restore(BackupFile file, JournalConfig target, Progress progress) {
+        return restore(file, target, KeyStep.NONE, progress);
+    }
+
+    /** The same, and makes the secrets readable with the target's key file. */
+    public static Copied restore(BackupFile file, JournalConfig target, KeyTransfer key, Progress progress) {
+        return restore(file, target, KeyStep.of(key), progress);
+    }
+
+    private static Copied restore(BackupFile file, JournalConfig target, KeyStep key, Progress progress) {
         var census = file.census(progress);
         try {
-            return load(BackupFormat.rows(file.path()), census, Optional.empty(), target, progress);
+            return load(BackupFormat.rows(file.path()), census, Optional.empty(), target, key, progress);
         } catch (IOException failed) {
             throw new JournalException("%s: %s%s".formatted(file.path(), failed.getMessage(), UNCHANGED), failed);
         }
@@ -62,6 +90,15 @@ public final class JournalCopy {
 
     /** Copies a journal into an empty one, and commits only if every cluster replays to the same state in both. */
     public static Copied migrate(JournalConfig source, JournalConfig target, Progress progress) {
+        return migrate(source, target, KeyStep.NONE, progress);
+    }
+
+    /** The same, and makes the secrets readable with the target's key file. */
+    public static Copied migrate(JournalConfig source, JournalConfig target, KeyTransfer key, Progress progress) {
+        return migrate(source, target, KeyStep.of(key), progress);
+    }
+
+    private static Copied migrate(JournalConfig source, JournalConfig target, KeyStep key, Progress progress) {
         if (source.url().equals(target.url())) {
             throw new JournalException("source and target are the same journal, " + source.url());
         }
@@ -71,7 +108,12 @@ public final class JournalCopy {
             var census = new Census();
             tables.copyTo(census.and(new Counting("rows read", 0, progress)));
             return load(
-                    tables, census, Optional.of(new JdbcEventLog(OpenTransaction.of(connection))), target, progress);
+                    tables,
+                    census,
+                    Optional.of(new JdbcEventLog(OpenTransaction.of(connection))),
+                    target,
+                    key,
+                    progress);
         } catch (IOException | SQLException failed) {
             throw new JournalException(
                     "cannot read the journal at %s: %s".formatted(source.url(), failed.getMessage()), failed);
@@ -91,7 +133,12 @@ public final class JournalCopy {
     }
 
     private static Copied load(
-            Rows rows, Census expected, Optional<EventLog> original, JournalConfig target, Progress progress)
+            Rows rows,
+            Census expected,
+            Optional<EventLog> original,
+            JournalConfig target,
+            KeyStep key,
+            Progress progress)
             throws IOException {
         var created = h2File(target).filter(Files::notExists);
         try (var database = JournalDatabase.open(target);
@@ -108,8 +155,9 @@ public final class JournalCopy {
                 }
                 compare(tables, expected, progress);
                 var events = replay(new JdbcEventLog(OpenTransaction.of(connection)), original, progress);
+                var transferred = key.on(connection);
                 connection.commit();
-                return new Copied(expected.rowsByTable(), events);
+                return new Copied(expected.rowsByTable(), events, transferred);
             } catch (JournalException | UnreadableEventException | IllegalArgumentException refused) {
                 throw new JournalException(
                         "%s: %s%s".formatted(target.url(), refused.getMessage(), UNCHANGED), refused);

@@ -13,8 +13,9 @@ import java.util.Optional;
  * @param url {@code jdbc:h2:file:PATH} for one orchestrator, or {@code jdbc:postgresql://...} for any number of them
  * @param user the database's user; may be empty for a file
  * @param password that user's password; never in {@code url}, which is printed
+ * @param keyFile encrypts its secrets
  */
-public record JournalConfig(String url, String user, Secret password) {
+public record JournalConfig(String url, String user, Secret password, KeyFile keyFile) {
 
     private static final String H2_FILE = "jdbc:h2:file:";
     private static final String POSTGRESQL = "jdbc:postgresql:";
@@ -39,6 +40,20 @@ public record JournalConfig(String url, String user, Secret password) {
                     "the journal URL must not contain %s; use journal.user and journal.password",
                     parameter.replace("=", ""));
         }
+    }
+
+    /** With the default key file and the default data directory. */
+    public JournalConfig(String url, String user, Secret password) {
+        this(url, user, password, defaultKeyFile(url, Path.of("data")));
+    }
+
+    /** Beside an H2 file; for PostgreSQL in the data directory. */
+    public static KeyFile defaultKeyFile(String url, Path dataDirectory) {
+        return new KeyFile(
+                url.startsWith(H2_FILE)
+                        ? Path.of(home(url.substring(H2_FILE.length())) + ".key")
+                        : dataDirectory.resolve("journal.key"),
+                false);
     }
 
     /** A journal in a file of this machine, without a user. */

@@ -4,7 +4,15 @@ import akka.actor.setup.Setup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import javax.sql.DataSource;
+import org.h2.message.DbException;
+import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.MVStoreTool;
 
 /**
  * The journal's database, open and of this version's schema. One for a process; close it after the actor system.
@@ -39,6 +47,22 @@ public final class JournalDatabase implements AutoCloseable {
         } catch (JournalException unusable) {
             pool.close();
             throw unusable;
+        }
+    }
+
+    /**
+     * Replaces a closed H2 file with a copy of its live data. Blocks, and needs disk space for that copy.
+     *
+     * @throws JournalException if that fails, with the file as it was
+     */
+    public static void compact(JournalConfig config) {
+        var file = Path.of(config.file().orElseThrow() + ".mv.db");
+        DurableFilePath.register();
+        try (var directory = FileChannel.open(Objects.requireNonNull(file.getParent()), StandardOpenOption.READ)) {
+            MVStoreTool.compact(DurableFilePath.SCHEME + ":" + file, false);
+            directory.force(true);
+        } catch (IOException | MVStoreException | DbException failed) {
+            throw new JournalException("cannot compact %s: %s".formatted(file, failed.getMessage()), failed);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * Secrets in a table beside the journal, in clear: whoever reads the database can log in anyway. Any number of orchestrators may
+ * Secrets in a table beside the journal, encrypted where {@link SecretEncryption} has a key. Any number of orchestrators may
  * share it. Every method may throw {@link io.matriarch.persistence.journal.JournalException}, whose message has no secret.
  */
 public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
@@ -38,9 +38,15 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
 
     private final Transactions transactions;
     private final SecureRandom random;
+    private final Supplier<SecretCodec> codec;
 
-    /** A store in the database that the journal has opened. */
+    /** A store without a key, in the database that the journal has opened. */
     public JdbcSecretStore(DataSource database, SecureRandom random) {
+        this(database, random, () -> SecretCodec.clear(random));
+    }
+
+    JdbcSecretStore(DataSource database, SecureRandom random, Supplier<SecretCodec> codec) {
+        this.codec = codec;
         transactions = new Transactions(database);
         this.random = random;
     }
@@ -110,9 +116,9 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
         return last.revision() + 1;
     }
 
-    private static void write(Connection connection, String cluster, String name, Revised revised) throws SQLException {
+    private void write(Connection connection, String cluster, String name, Revised revised) throws SQLException {
         try (var statement = connection.prepareStatement(UPDATE)) {
-            statement.setString(1, revised.secret().value());
+            statement.setString(1, codec.get().encode(cluster, name, revised.secret()));
             statement.setInt(2, revised.revision());
             statement.setString(3, cluster);
             statement.setString(4, name);
@@ -128,7 +134,7 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
             }
             try (var statement = connection.prepareStatement(INSERT)) {
                 key(statement, cluster, name);
-                statement.setString(3, secret.value());
+                statement.setString(3, codec.get().encode(cluster, name, secret));
                 statement.executeUpdate();
                 return true;
             } catch (SQLException failed) {
@@ -142,13 +148,13 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
         });
     }
 
-    private static Optional<Revised> find(Connection connection, String select, String cluster, String name)
+    private Optional<Revised> find(Connection connection, String select, String cluster, String name)
             throws SQLException {
         try (var statement = connection.prepareStatement(select)) {
             key(statement, cluster, name);
             try (var rows = statement.executeQuery()) {
                 return rows.next()
-                        ? Optional.of(new Revised(new Secret(rows.getString(1)), rows.getInt(2)))
+                        ? Optional.of(new Revised(codec.get().decode(cluster, name, rows.getString(1)), rows.getInt(2)))
                         : Optional.empty();
             }
         }
