@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,6 +22,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch apply inventory.yml --dry-run",
             "  matriarch apply inventory.yml --strict",
             "  matriarch apply inventory.yml --no-wait",
+            "  matriarch apply inventory.yml --vault-password-file ~/.vault-password",
             "",
             "An invalid inventory is rejected as a whole, and all errors are listed. Instances missing from the file are not removed."
         })
@@ -55,19 +57,25 @@ final class ApplyCommand extends ChangeCommand {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private Duration timeout;
 
+    @Mixin
+    private final VaultOptions vault = new VaultOptions();
+
     ApplyCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     int run(ServerClient server) {
-        var text = InventoryFile.read(file);
+        var secrets = new CallerSecrets(file, vault, shell().environment());
+        var text = secrets.inventoryText();
+        var files = NamedFiles.of(file, text);
         var request = new ApplyRequest(
-                file.toString(),
-                text,
-                Optional.of(dryRun),
-                Optional.of(NamedFiles.of(file, text)),
-                Optional.of(strict).filter(on -> on));
+                        file.toString(),
+                        text,
+                        Optional.of(dryRun),
+                        Optional.of(files),
+                        Optional.of(strict).filter(on -> on))
+                .withSecrets(secrets.neededBy(text, files));
         var plan = apply(server, request);
         if (dryRun) {
             shell().say("dry run: nothing was changed");

@@ -51,7 +51,7 @@ public final class DoctorCommand implements Subcommand, Callable<Integer> {
         try {
             var findings = inventory == null
                     ? Doctor.check(shared.options(), WallClock.system())
-                    : Doctor.check(shared.options(), HostOptions.inventory(inventory), WallClock.system());
+                    : Doctor.check(shared.options(), shared.inventory(inventory), WallClock.system());
             switch (output) {
                 case json -> shell.say(FindingLines.json(findings));
                 case text -> {

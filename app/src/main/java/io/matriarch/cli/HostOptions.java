@@ -2,7 +2,6 @@ package io.matriarch.cli;
 
 import io.matriarch.host.InventorySource;
 import io.matriarch.host.Options;
-import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.runtime.Sleeper;
@@ -10,8 +9,8 @@ import io.matriarch.runtime.Ticker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -44,6 +43,9 @@ final class HostOptions {
             description = "Private key of that login (default: your keys in ~/.ssh and your ssh-agent).")
     private @Nullable Path key;
 
+    @Mixin
+    private final VaultOptions vault = new VaultOptions();
+
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec command;
@@ -62,14 +64,12 @@ final class HostOptions {
     }
 
     /** @throws CliFailure with every error of an invalid inventory */
-    static InventorySource inventory(Path file) {
-        var text = InventoryFile.read(file);
-        return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text))) {
+    InventorySource inventory(Path file) {
+        var secrets = new CallerSecrets(file, vault, System.getenv());
+        var text = secrets.inventoryText();
+        return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text), secrets)) {
             case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);
-            case InventoryReading.Refused(var errors) ->
-                throw CliFailure.failed(errors.stream()
-                        .map(InventoryError::sentence)
-                        .collect(Collectors.joining("\n  ", "the inventory is invalid:\n  ", "")));
+            case InventoryReading.Refused(var errors) -> throw CallerSecrets.invalid(errors);
         };
     }
 }

@@ -49,7 +49,7 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
         try {
             result = Prepare.run(new Prepare.Request(
                     shared.options(),
-                    HostOptions.inventory(inventory),
+                    shared.inventory(inventory),
                     dryRun,
                     acceptNewHostKeys,
                     shell::say,

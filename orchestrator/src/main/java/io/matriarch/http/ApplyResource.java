@@ -1,5 +1,6 @@
 package io.matriarch.http;
 
+import io.matriarch.inventory.SecretSource;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -106,7 +107,7 @@ final class ApplyResource {
 
     private static Inventory read(ApplyRequest request) {
         return switch (InventoryParser.parse(
-                Shown.of(request.file()), request.text(), request.files().orElseGet(TreeMap::new))) {
+                Shown.of(request.file()), request.text(), request.files().orElseGet(TreeMap::new), SecretSource.of(request.secrets().orElseGet(TreeMap::new)))) {
             case InventoryReading.Accepted accepted ->
                 request.strict().orElse(false) ? withoutUnknownKeys(accepted.inventory()) : accepted.inventory();
             case InventoryReading.Refused refused -> throw refused(refused.errors());

@@ -30,9 +30,14 @@ public final class InventoryParser {
      * @param files that it names and that came along with it, by those names
      */
     public static InventoryReading parse(String file, String text, Map<String, String> files) {
+        return parse(file, text, files, SecretSource.of(new TreeMap<>()));
+    }
+
+    /** The same for an inventory that may refer to secrets. */
+    public static InventoryReading parse(String file, String text, Map<String, String> files, SecretSource secrets) {
         return switch (YamlReader.read(text)) {
             case YamlReading.Malformed malformed -> refused(file, malformed);
-            case YamlReading.Document document -> read(file, document.root(), files);
+            case YamlReading.Document document -> read(file, document.root(), files, secrets);
         };
     }
 
@@ -47,9 +52,9 @@ public final class InventoryParser {
                 .toList());
     }
 
-    private static InventoryReading read(String file, YamlNode root, Map<String, String> files) {
+    private static InventoryReading read(String file, YamlNode root, Map<String, String> files, SecretSource secrets) {
         var findings = new Findings(file);
-        var reader = new TypedReader(findings, files);
+        var reader = new TypedReader(findings, files, secrets);
         var graph = GroupGraph.of(GroupReader.read(root, reader), findings);
         if (graph.isEmpty()) {
             return new Refused(findings.errors());

@@ -39,15 +39,14 @@ final class OwnPasswords {
     private Optional<Secret> read(HostVariables primary, String key) {
         return primary.get(key)
                 .filter(value -> !TypedReader.isNull(value))
-                .flatMap(value -> reader.named(value, RULE, OwnPasswords::password))
+                .flatMap(value -> reader.secret(value, RULE)
+                        .map(Secret::new)
+                        .filter(OwnPasswords::isUsable)
+                        .or(() -> reader.refuse(value, RULE)))
                 .filter(password -> !password.value().isEmpty());
     }
 
-    private static Secret password(String text) {
-        var password = new Secret(text);
-        if (password.isHash() || text.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException(RULE);
-        }
-        return password;
+    private static boolean isUsable(Secret password) {
+        return !password.isHash() && password.value().chars().noneMatch(Character::isISOControl);
     }
 }

@@ -8,6 +8,7 @@ import io.matriarch.protocol.spec.S3Spec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -139,7 +140,7 @@ final class RepositoryReader {
                 "[A-Za-z0-9._-]{1,253}");
         var region = word("s3_region", "a region name, such as us-east-1", "[A-Za-z0-9._-]{1,64}");
         var bucket = word("s3_bucket", "a bucket name, such as pgsql", "[A-Za-z0-9][A-Za-z0-9._-]{2,62}");
-        var key = word("s3_key", "an access key ID, without spaces", "[!-~]{1,128}");
+        var key = word("s3_key", "an access key ID, without spaces", "[!-~]{1,128}", reader::secret);
         var inPath = word("s3_uri_style", "host or path", "host|path").filter("path"::equals);
         return endpoint.isEmpty() || region.isEmpty() || bucket.isEmpty() || key.isEmpty()
                 ? Optional.empty()
@@ -178,7 +179,8 @@ final class RepositoryReader {
         return word(
                         option,
                         "1 to 1024 characters on one line, without leading or trailing spaces",
-                        "\\S(?:.{0,1022}\\S)?")
+                        "\\S(?:.{0,1022}\\S)?",
+                        reader::secret)
                 .map(Secret::new);
     }
 
@@ -203,10 +205,14 @@ final class RepositoryReader {
 
     /** The text of an option that looks like that. */
     private Optional<String> word(String option, String what, String shape) {
+        return word(option, what, shape, reader::text);
+    }
+
+    private Optional<String> word(
+            String option, String what, String shape, BiFunction<Value, String, Optional<String>> read) {
         var rule = "%s must be %s".formatted(option, what);
         return options.get(option)
-                .flatMap(at -> reader.text(at, rule)
-                        .filter(text -> text.matches(shape))
-                        .or(() -> reader.refuse(at, rule)));
+                .flatMap(at ->
+                        read.apply(at, rule).filter(text -> text.matches(shape)).or(() -> reader.refuse(at, rule)));
     }
 }

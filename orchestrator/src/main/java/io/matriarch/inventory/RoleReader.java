@@ -257,7 +257,7 @@ final class RoleReader {
 
     private Optional<Secret> password(RoleName name, Value at) {
         var rule = "password must be a string of 1 to 1024 characters";
-        var password = reader.text(at, rule)
+        var password = reader.secret(at, rule)
                 .filter(text -> !text.isEmpty() && text.length() <= 1024)
                 .map(Secret::new);
         if (password.filter(Secret::isHash).isPresent()) {

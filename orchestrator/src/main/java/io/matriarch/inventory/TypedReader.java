@@ -19,11 +19,13 @@ final class TypedReader {
 
     private final Findings findings;
     private final Map<String, String> files;
+    private final SecretSource secrets;
 
     /**
      * @param files that came along with the inventory, by the names that it has for them
      */
-    TypedReader(Findings findings, Map<String, String> files) {
+    TypedReader(Findings findings, Map<String, String> files, SecretSource secrets) {
+        this.secrets = secrets;
         this.findings = findings;
         this.files = files;
     }
@@ -94,16 +96,41 @@ final class TypedReader {
             case INTEGER -> text.matches("-?(0|[1-9][0-9]{0,17})") ? Optional.of(text) : refuse(value, QUOTE_IT);
             case DECIMAL, BOOLEAN, TIMESTAMP -> refuse(value, QUOTE_IT);
             case NULL -> refuse(value, rule);
-            case ENCRYPTED -> refuse(value, "values encrypted with ansible-vault are not supported; decrypt it first");
+            case ENCRYPTED ->
+                refuse(
+                        value,
+                        "a !vault value is allowed only for a password or a key; other values are recorded in the journal");
         };
+    }
+
+    /** A password or key: text, or a {@link SecretReference}. */
+    Optional<String> secret(Value value, String rule) {
+        if (!(value.node() instanceof Scalar scalar)) {
+            return refuse(value, rule);
+        }
+        var reference = SecretReference.of(scalar);
+        if (reference.isEmpty()) {
+            return scalar.literal() ? withoutNul(value, scalar.text()) : text(value, rule);
+        }
+        try {
+            return withoutNul(value, secrets.resolve(reference.get()).value());
+        } catch (SecretSource.Unavailable unavailable) {
+            return refuse(value, String.valueOf(unavailable.getMessage()));
+        }
     }
 
     private static final String QUOTE_IT = "YAML does not parse this value as a string; put it in quotes";
 
     private Optional<String> plain(Value value, String text) {
         if (text.contains("{{") || text.contains("{%")) {
-            return refuse(value, "Jinja templates are not evaluated; use a literal value");
+            return refuse(
+                    value,
+                    "Jinja templates are not evaluated; use a literal value, or for a password a plain env or file lookup");
         }
+        return withoutNul(value, text);
+    }
+
+    private Optional<String> withoutNul(Value value, String text) {
         return text.chars().anyMatch(c -> c == 0)
                 ? refuse(value, "a string must not contain NUL characters")
                 : Optional.of(text);

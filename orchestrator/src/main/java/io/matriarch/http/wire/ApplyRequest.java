@@ -2,6 +2,7 @@ package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.protocol.agent.Secret;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -14,6 +15,7 @@ import java.util.SortedMap;
  * @param files texts of the files that it names ({@code baseline}), by those names
  * @param strict refuse an inventory with an unknown key; no when absent
  * @param after lets the server apply a part of the clusters: only those whose names sort after this, the empty string at first
+ * @param secrets values of its lookups and {@code !vault} values, by their text in the inventory
  */
 public record ApplyRequest(
         @JsonProperty(required = true) String file,
@@ -21,7 +23,8 @@ public record ApplyRequest(
         Optional<Boolean> dryRun,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> files,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> after) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> after,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> secrets) {
 
     /** For all clusters at once. */
     public ApplyRequest(
@@ -30,7 +33,7 @@ public record ApplyRequest(
             Optional<Boolean> dryRun,
             Optional<SortedMap<String, String>> files,
             Optional<Boolean> strict) {
-        this(file, text, dryRun, files, strict, Optional.empty());
+        this(file, text, dryRun, files, strict, Optional.empty(), Optional.empty());
     }
 
     /** Not strict. */
@@ -40,12 +43,18 @@ public record ApplyRequest(
 
     /** The same question without the wish that anything be done. */
     public ApplyRequest asDryRun() {
-        return new ApplyRequest(file, text, Optional.of(true), files, strict);
+        return new ApplyRequest(file, text, Optional.of(true), files, strict, Optional.empty(), secrets);
     }
 
     /** The request for the next part of the clusters. */
     public ApplyRequest continuingAfter(String cluster) {
-        return new ApplyRequest(file, text, dryRun, files, strict, Optional.of(cluster));
+        return new ApplyRequest(file, text, dryRun, files, strict, Optional.of(cluster), secrets);
+    }
+
+    /** The same with what the client has resolved. */
+    public ApplyRequest withSecrets(SortedMap<String, Secret> resolved) {
+        return new ApplyRequest(
+                file, text, dryRun, files, strict, after, Optional.of(resolved).filter(some -> !some.isEmpty()));
     }
 
     @Override

@@ -50,8 +50,14 @@ public sealed interface YamlNode {
      * A single value.
      *
      * @param text as it was written, without quotes
+     * @param literal whether it has the tag {@code !unsafe}, so that it is never a template
      */
-    record Scalar(Kind kind, String text, int line) implements YamlNode {
+    record Scalar(Kind kind, String text, int line, boolean literal) implements YamlNode {
+
+        public Scalar(Kind kind, String text, int line) {
+            this(kind, text, line, false);
+        }
+
         @Override
         public String toString() {
             return "%s at line %d".formatted(kind, line);
