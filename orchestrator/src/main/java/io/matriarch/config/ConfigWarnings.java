@@ -16,7 +16,8 @@ public final class ConfigWarnings {
             ConfigWarnings::shortToken,
             ConfigWarnings::tokenOverPlainHttp,
             ConfigWarnings::etcdWithoutTls,
-            ConfigWarnings::journalWithoutVerifiedTls);
+            ConfigWarnings::journalWithoutVerifiedTls,
+            ConfigWarnings::journalWithoutKeyFile);
 
     /** @param check a stable name, such as {@code api-token} */
     public record Warning(String check, String message, String remedy) {}
@@ -84,6 +85,15 @@ public final class ConfigWarnings {
                 "journal-tls",
                 "the journal's database is reached without verified TLS",
                 "add sslmode=verify-full and sslrootcert=FILE to matriarch.journal.url");
+    }
+
+    private static Optional<Warning> journalWithoutKeyFile(MatriarchConfig config) {
+        return when(
+                config.journal().url().startsWith("jdbc:postgresql:")
+                        && config.journal().keyFile().isEmpty(),
+                "journal-key",
+                "the PostgreSQL journal has no key file, so its secrets are unencrypted unless it was migrated from an encrypted one",
+                "set matriarch.journal.key-file on every orchestrator; see docs/secrets.md");
     }
 
     private static Optional<Warning> when(boolean unsafe, String check, String message, String remedy) {

@@ -1,6 +1,5 @@
 package io.matriarch.http;
 
-import io.matriarch.inventory.SecretSource;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -18,6 +17,7 @@ import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
+import io.matriarch.inventory.SecretSource;
 import io.matriarch.inventory.TlsDefaults;
 import io.matriarch.inventory.UnsaidBackups;
 import io.matriarch.inventory.yaml.YamlReader;
@@ -107,7 +107,10 @@ final class ApplyResource {
 
     private static Inventory read(ApplyRequest request) {
         return switch (InventoryParser.parse(
-                Shown.of(request.file()), request.text(), request.files().orElseGet(TreeMap::new), SecretSource.of(request.secrets().orElseGet(TreeMap::new)))) {
+                Shown.of(request.file()),
+                request.text(),
+                request.files().orElseGet(TreeMap::new),
+                SecretSource.of(request.secrets().orElseGet(TreeMap::new)))) {
             case InventoryReading.Accepted accepted ->
                 request.strict().orElse(false) ? withoutUnknownKeys(accepted.inventory()) : accepted.inventory();
             case InventoryReading.Refused refused -> throw refused(refused.errors());

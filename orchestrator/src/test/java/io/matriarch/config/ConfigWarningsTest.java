@@ -20,10 +20,10 @@ class ConfigWarningsTest {
             http.token-file = t, etcd.endpoints = ["http://[::1]:2379"]                | ''
             http.token-file = t, etcd.endpoints = ["http://10.0.0.1:2379"]             | etcd-tls
             http.token-file = t, etcd.endpoints = ["https://10.0.0.1:2379"]            | ''
-            http.token-file = t, journal.url = "jdbc:postgresql://localhost:5432/m"    | ''
-            http.token-file = t, journal.url = "jdbc:postgresql://127.0.0.1,db:5433/m" | journal-tls
-            http.token-file = t, journal.url = "jdbc:postgresql://db/m?sslmode=require" | journal-tls
-            http.token-file = t, journal.url = "jdbc:postgresql://db/m?a=b&sslmode=verify-full" | ''
+            http.token-file = t, journal.url = "jdbc:postgresql://localhost:5432/m"    | journal-key
+            http.token-file = t, journal.url = "jdbc:postgresql://127.0.0.1,db:5433/m" | journal-tls journal-key
+            http.token-file = t, journal.url = "jdbc:postgresql://db/m?sslmode=require" | journal-tls journal-key
+            http.token-file = t, journal.key-file = k, journal.url = "jdbc:postgresql://db/m?a=b&sslmode=verify-full" | ''
             """)
     void namesWhatIsUnsafe(String settings, String checks) {
         var loaded = (ConfigReading.Loaded) ConfigLoader.parse("m.conf", "matriarch { " + settings + " }", Map.of());

@@ -74,7 +74,11 @@ final class NodeConverter {
         if (node.getValue().codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
             flaw(node, "", "a string must be valid Unicode, but an escape stands for half of a surrogate pair");
         }
-        return new Scalar(kind(node), node.getValue(), line(node), node.getTag().getValue().equals("!unsafe"));
+        return new Scalar(
+                kind(node),
+                node.getValue(),
+                line(node),
+                node.getTag().getValue().equals("!unsafe"));
     }
 
     private Kind kind(ScalarNode node) {
