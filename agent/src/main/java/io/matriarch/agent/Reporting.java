@@ -363,7 +363,8 @@ final class Reporting {
                 seen.failure(),
                 seen.supplies(),
                 seen.parameters(),
-                seen.replay());
+                seen.replay(),
+                seen.quarantined());
     }
 
     private static ServerState stateOfStopped(Turn turn) {

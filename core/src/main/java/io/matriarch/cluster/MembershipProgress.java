@@ -4,6 +4,7 @@ import io.matriarch.failover.Contact;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -38,7 +39,11 @@ final class MembershipProgress {
             return instance.membership() == Membership.JOINED
                     ? Optional.empty()
                     : Optional.of(new InstanceJoined(
-                            instance.id(), state.leader().orElseThrow().timeline(), "streaming from the leader", now));
+                            instance.id(),
+                            state.leader().orElseThrow().timeline(),
+                            "streaming from the leader",
+                            node.postgres().flatMap(PostgresReport::quarantined),
+                            now));
         }
         return instance.membership() == Membership.JOINED
                         && !Streaming.isCatchingUpLate(state, seen, instance)

@@ -1,6 +1,14 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.Configuration.StartAs;
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
+import io.matriarch.agent.postgres.PostgresServer.Counted;
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
@@ -383,7 +391,7 @@ public final class LocalPostgres implements PostgresServer {
                 takeBackAlterations();
                 expireQuarantine();
             }
-            var report = wal.complete(said, patience);
+            var report = rejoining.withQuarantine(wal.complete(said, patience));
             wal.saw(report);
             var complete = log.explaining(onItsDisks(slots.complete(report, settings, !handsOff)));
             return parameters.complete(

@@ -53,7 +53,7 @@ final class Quarantine {
                 return new Outcome.Failed("not enough disk space to quarantine the diverged WAL: " + needed
                         + " bytes needed, " + free + " free in " + directory);
             }
-            var kept = directory.resolve(stamp(now) + "-tl" + timeline);
+            var kept = placeOf(timeline, now);
             files.directory(kept);
             for (var segment : tail) {
                 var copy = kept.resolve(segment.getFileName().toString());
@@ -65,6 +65,11 @@ final class Quarantine {
         } catch (IOException e) {
             return new Outcome.Failed("cannot quarantine the diverged WAL: " + e.getMessage());
         }
+    }
+
+    /** The directory that {@link #keepTail} makes at that time. */
+    Path placeOf(Timeline timeline, Instant now) {
+        return directory.resolve(stamp(now) + "-tl" + timeline);
     }
 
     /** Deletes what was put here before that time; anything with another name stays. */

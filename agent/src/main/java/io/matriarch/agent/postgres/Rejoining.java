@@ -5,11 +5,13 @@ import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,7 @@ final class Rejoining {
     private final Rewind rewind;
     private final Waiting waiting;
     private final InstantSource clock;
+    private final QuarantineSummary summary;
 
     Rejoining(
             Home home,
@@ -53,6 +56,12 @@ final class Rejoining {
         this.rewind = rewind;
         this.waiting = waiting;
         this.clock = clock;
+        this.summary = new QuarantineSummary(home.quarantine(), files, waiting);
+    }
+
+    /** {@code report} with what was lately put into quarantine. */
+    PostgresReport withQuarantine(PostgresReport report) {
+        return summary.addTo(report, clock);
     }
 
     Outcome follow(Upstream leader, ServerSettings settings, Programs programs) throws IOException {
@@ -64,14 +73,14 @@ final class Rejoining {
             case Fit.Unknown(var why) -> new Outcome.TimedOut(why);
             case Fit.Untold _ -> {
                 // Any part of it may be missing on the leader.
-                var kept = keepTail(Lsn.ZERO, inspection.control().timeline());
+                var kept = keepTail(Lsn.ZERO, inspection.control().timeline(), false);
                 yield kept instanceof Outcome.Done ? new Outcome.Failed("cannot read the local WAL to its end") : kept;
             }
             case Fit.Ahead(var there, var _) ->
                 new Outcome.TimedOut(leader.instance() + " is still a standby, at " + there);
             case Fit.Diverged diverged -> rewind(diverged, leader, settings, programs);
             case Fit.OtherFork fork -> {
-                var kept = keepTail(fork.forkedAt());
+                var kept = keepTail(fork.forkedAt(), wal.history().current(), false);
                 yield kept instanceof Outcome.Done ? new Outcome.Failed(notRewindable(fork, leader)) : kept;
             }
         };
@@ -82,7 +91,7 @@ final class Rejoining {
         if (!isReadyFor(leader)) {
             return new Outcome.TimedOut(leader.instance() + " has not confirmed a checkpoint since its promotion");
         }
-        var kept = keepTail(diverged.forkedAt());
+        var kept = keepTail(diverged.forkedAt(), wal.history().current(), true);
         if (!(kept instanceof Outcome.Done)) {
             return kept;
         }
@@ -135,14 +144,21 @@ final class Rejoining {
         return shown.get();
     }
 
-    private Outcome keepTail(Lsn fork) throws IOException {
-        return keepTail(fork, wal.history().current());
-    }
-
-    private Outcome keepTail(Lsn fork, Timeline timeline) throws IOException {
-        var control = inspection.control();
-        return new Quarantine(home.quarantine(), files)
-                .keepTail(home.data(), timeline, fork, control.segmentBytes(), clock.instant());
+    /** @param isExact whether the timelines diverge at {@code fork}, rather than somewhere after it */
+    private Outcome keepTail(Lsn fork, Timeline timeline, boolean isExact) throws IOException {
+        var segmentBytes = inspection.control().segmentBytes();
+        var quarantine = new Quarantine(home.quarantine(), files);
+        var now = clock.instant();
+        var outcome = quarantine.keepTail(home.data(), timeline, fork, segmentBytes, now);
+        if (outcome instanceof Outcome.Done) {
+            summary.describe(
+                    quarantine.placeOf(timeline, now),
+                    timeline,
+                    Optional.of(fork).filter(_ -> isExact),
+                    segmentBytes,
+                    now);
+        }
+        return outcome;
     }
 
     private static String notRewindable(Fit.OtherFork fork, Upstream leader) {

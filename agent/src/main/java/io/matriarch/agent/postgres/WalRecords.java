@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads WAL record by record as PostgreSQL's recovery does, up to where that would end. Of the records only what tells whether they are whole
@@ -29,10 +30,28 @@ final class WalRecords {
     /** Looking at a clock takes longer than reading a record. */
     private static final int RECORDS_BETWEEN_LOOKS = 1_024;
 
+    /** How much of a record's body a visitor gets. */
+    private static final int VISITED_BYTES = 64;
+
+    private static final int XID = 4;
+
     private final WalPages pages;
+    private final @Nullable Visitor visitor;
 
     WalRecords(WalPages pages) {
+        this(pages, null);
+    }
+
+    WalRecords(WalPages pages, @Nullable Visitor visitor) {
         this.pages = pages;
+        this.visitor = visitor;
+    }
+
+    /** Sees each whole record, from the first on the page where reading begins. */
+    @FunctionalInterface
+    interface Visitor {
+        /** @param body the first bytes after the record's header */
+        void visit(Lsn start, long xid, int manager, int info, ByteBuffer body) throws IOException;
     }
 
     /** What was found at a position. */
@@ -103,6 +122,7 @@ final class WalRecords {
         }
         var header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.nativeOrder());
         var sum = new CRC32C();
+        var body = visitor == null ? null : ByteBuffer.allocate(VISITED_BYTES);
         var page = first.get();
         var left = length;
         while (true) {
@@ -110,6 +130,9 @@ final class WalRecords {
             var ofHeader = Math.min(here, header.remaining());
             header.put(page.bytes().slice(offset, ofHeader));
             sum.update(page.bytes().slice(offset + ofHeader, here - ofHeader));
+            if (body != null) {
+                body.put(page.bytes().slice(offset + ofHeader, Math.min(here - ofHeader, body.remaining())));
+            }
             left -= here;
             if (left == 0) {
                 break;
@@ -127,9 +150,18 @@ final class WalRecords {
         sum.update(header.array(), 0, CHECKSUM);
         var before = header.getLong(PREVIOUS);
         var follows = previous < 0 ? before < start : before == previous;
-        return follows && (int) sum.getValue() == header.getInt(CHECKSUM)
-                ? new Found.Whole(behind(start, length, header))
-                : new Found.Nothing();
+        if (!follows || (int) sum.getValue() != header.getInt(CHECKSUM)) {
+            return new Found.Nothing();
+        }
+        if (visitor != null && body != null) {
+            visitor.visit(
+                    new Lsn(start),
+                    Integer.toUnsignedLong(header.getInt(XID)),
+                    Byte.toUnsignedInt(header.get(MANAGER)),
+                    Byte.toUnsignedInt(header.get(INFO)),
+                    body.flip());
+        }
+        return new Found.Whole(behind(start, length, header));
     }
 
     private long behind(long start, int length, ByteBuffer header) {

@@ -213,7 +213,7 @@ class StreamingIT {
 
             assertThat(herd.member(1).query("SELECT string_agg(a, ',') FROM t")).isEqualTo("the-new-leader");
             try (var kept = Files.walk(herd.member(1).home().quarantine())) {
-                var segments = kept.filter(Files::isRegularFile).toList();
+                var segments = kept.filter(Files::isRegularFile).sorted().toList();
                 assertThat(segments).isNotEmpty();
                 var bytes = Files.readString(segments.getFirst(), java.nio.charset.StandardCharsets.ISO_8859_1);
                 assertThat(bytes).contains("only-the-old-leader-has-this");

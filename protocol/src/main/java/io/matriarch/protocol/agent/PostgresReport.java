@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param supplies what it may run out of
  * @param parameters of a server that runs, what it makes of those that are declared
  * @param replay on a standby that runs, what else there is to say of it
+ * @param quarantined on a standby that runs, the WAL that it last put into quarantine, for a day
  */
 public record PostgresReport(
         ServerState state,
@@ -34,10 +36,62 @@ public record PostgresReport(
         Optional<String> failure,
         Supplies supplies,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ParameterReport> parameters,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Replay> replay) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Replay> replay,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined) {
 
     public PostgresReport {
         standbys = List.copyOf(standbys);
+    }
+
+    /** Without quarantined WAL. */
+    public PostgresReport(
+            ServerState state,
+            Optional<ServerRole> role,
+            Optional<SystemIdentifier> system,
+            Optional<Timeline> timeline,
+            Optional<Lsn> position,
+            Optional<Lsn> replayed,
+            Optional<Upstream> upstream,
+            List<StandbyLink> standbys,
+            Optional<Integer> version,
+            Optional<String> failure,
+            Supplies supplies,
+            Optional<ParameterReport> parameters,
+            Optional<Replay> replay) {
+        this(
+                state,
+                role,
+                system,
+                timeline,
+                position,
+                replayed,
+                upstream,
+                standbys,
+                version,
+                failure,
+                supplies,
+                parameters,
+                replay,
+                Optional.empty());
+    }
+
+    /** The same with the WAL that was last put into quarantine. */
+    public PostgresReport with(QuarantinedWal recorded) {
+        return new PostgresReport(
+                state,
+                role,
+                system,
+                timeline,
+                position,
+                replayed,
+                upstream,
+                standbys,
+                version,
+                failure,
+                supplies,
+                parameters,
+                replay,
+                Optional.of(recorded));
     }
 
     /** One that says nothing of its supplies and its parameters. */
@@ -83,7 +137,8 @@ public record PostgresReport(
                 failure,
                 others,
                 parameters,
-                replay);
+                replay,
+                quarantined);
     }
 
     /** The same with these. */
@@ -101,7 +156,8 @@ public record PostgresReport(
                 failure,
                 supplies,
                 Optional.of(others),
-                replay);
+                replay,
+                quarantined);
     }
 
     /** The same of a standby that replays like that. */
@@ -119,7 +175,8 @@ public record PostgresReport(
                 failure,
                 supplies,
                 parameters,
-                Optional.of(other));
+                Optional.of(other),
+                quarantined);
     }
 
     /** Nothing is known, or there is no data directory. */
@@ -161,7 +218,8 @@ public record PostgresReport(
                 failure,
                 supplies,
                 parameters,
-                replay);
+                replay,
+                quarantined);
     }
 
     /** Users' replication slots, as far as it tells. */
@@ -184,7 +242,8 @@ public record PostgresReport(
                 Optional.of(error),
                 supplies,
                 parameters,
-                replay);
+                replay,
+                quarantined);
     }
 
     /** The same of a server that has failed, and says nothing any more. */

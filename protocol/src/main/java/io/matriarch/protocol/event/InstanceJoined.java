@@ -1,8 +1,27 @@
 package io.matriarch.protocol.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
+import java.util.Optional;
 
-/** An instance streams, has caught up, and the leader confirms it. */
-public record InstanceJoined(InstanceId instance, Timeline timeline, String how, Instant at) implements ClusterEvent {}
+/**
+ * An instance streams, has caught up, and the leader confirms it.
+ *
+ * @param quarantined the WAL that it last put into quarantine, if that was within a day
+ */
+public record InstanceJoined(
+        InstanceId instance,
+        Timeline timeline,
+        String how,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined,
+        Instant at)
+        implements ClusterEvent {
+
+    /** Without quarantined WAL. */
+    public InstanceJoined(InstanceId instance, Timeline timeline, String how, Instant at) {
+        this(instance, timeline, how, Optional.empty(), at);
+    }
+}
