@@ -7,6 +7,7 @@ import io.matriarch.cluster.SteadyClock;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.Ticker;
@@ -122,7 +123,8 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
 
     @Override
     public void decided(List<ClusterEvent> events) {
-        events.forEach(event -> LOG.info("decided: {}", event));
+        events.forEach(event ->
+                LOG.info("decided: {}", event instanceof PolicyDecision decision ? decision.withoutInputs() : event));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.PledgedStandbys;
+import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.Room;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -96,7 +97,9 @@ final class ChangeProgress {
         var pledged = new PledgedStandbys(state, change.from(), seen, change.epoch());
         var best = pledged.best(change.standbys());
         if (best.isPresent()) {
-            return Reaction.of(new FailoverDecision(state, seen, now).afterRevocation(change, pledged, best.get()));
+            return Reaction.of(new FailoverDecision(state, seen, now)
+                    .afterRevocation(change, pledged, best.get())
+                    .decidedOn(RecordedInputs.of(state, seen, Optional.empty())));
         }
         if (pledged.isEnded(change.standbys()) && pledged.areAllThatAnswer()) {
             return giveUp(

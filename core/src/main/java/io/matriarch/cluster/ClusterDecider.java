@@ -6,6 +6,7 @@ import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.LossBound;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
@@ -33,6 +34,7 @@ import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
@@ -96,8 +98,12 @@ public final class ClusterDecider {
             case ClusterCommand.AddInstance c -> add(c.instance());
             case ClusterCommand.RemoveInstance c -> removeInstance(c);
             case ClusterCommand.RemoveCluster c -> removeCluster(c);
-            case ClusterCommand.Switchover c -> switchover(c);
-            case ClusterCommand.Failover c -> failover(c);
+            case ClusterCommand.Switchover c ->
+                state.isStandby()
+                        ? switchover(c)
+                        : withInputs(switchover(c), new DecisionInputs.Request(true, c.candidate(), false));
+            case ClusterCommand.Failover c ->
+                withInputs(failover(c), new DecisionInputs.Request(false, c.candidate(), c.force()));
             case ClusterCommand.Pause c -> Pausing.pause(state, c, now);
             case ClusterCommand.Resume c ->
                 state.paused()
@@ -111,6 +117,12 @@ public final class ClusterDecider {
             case ClusterCommand.Backup c -> backup(c.type());
             case ClusterCommand.Restore c -> restore(c);
         };
+    }
+
+    private Decision withInputs(Decision decision, DecisionInputs.Request request) {
+        return decision instanceof Decision.Accepted(var operation, var events)
+                ? new Decision.Accepted(operation, RecordedInputs.addTo(events, state, seen, Optional.of(request)))
+                : decision;
     }
 
     private boolean isFree() {

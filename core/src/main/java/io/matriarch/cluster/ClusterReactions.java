@@ -6,6 +6,7 @@ import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -172,7 +173,7 @@ public final class ClusterReactions {
         news.ifPresent(events::add);
         var suspected = news.map(state::evolve).orElse(state);
         var assessed = onAssessment(suspected, leader, FailoverPolicy.assess(suspected, seen, now));
-        events.addAll(assessed.events());
+        events.addAll(RecordedInputs.addTo(assessed.events(), suspected, seen, Optional.empty()));
         if (events.isEmpty() && state.suspicion().isEmpty()) {
             FirstWrite.completion(leader, seen, now).ifPresent(events::add);
         }

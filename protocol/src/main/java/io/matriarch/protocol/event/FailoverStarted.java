@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
@@ -42,12 +43,94 @@ public record FailoverStarted(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> affirmedAt,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PossibleLoss> possibleLoss,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
         Instant at)
-        implements ClusterEvent {
+        implements ClusterEvent, PolicyDecision {
 
     public FailoverStarted {
         evidence = List.copyOf(evidence);
         candidates = List.copyOf(candidates);
+    }
+
+    /** Without recorded inputs. */
+    public FailoverStarted(
+            OperationId operation,
+            Epoch epoch,
+            Optional<InstanceId> from,
+            InstanceId to,
+            String reason,
+            Instant failedAt,
+            Instant suspectedAt,
+            List<Evidence> evidence,
+            List<CandidateVerdict> candidates,
+            Optional<StandbySet> standbys,
+            Optional<Long> revokedAt,
+            Optional<Restoration> restored,
+            Optional<SharedWal> shared,
+            Optional<Long> affirmedAt,
+            Optional<PossibleLoss> possibleLoss,
+            Instant at) {
+        this(
+                operation,
+                epoch,
+                from,
+                to,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                candidates,
+                standbys,
+                revokedAt,
+                restored,
+                shared,
+                affirmedAt,
+                possibleLoss,
+                Optional.empty(),
+                at);
+    }
+
+    @Override
+    public FailoverStarted decidedOn(DecisionInputs recorded) {
+        return new FailoverStarted(
+                operation,
+                epoch,
+                from,
+                to,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                candidates,
+                standbys,
+                revokedAt,
+                restored,
+                shared,
+                affirmedAt,
+                possibleLoss,
+                Optional.of(recorded),
+                at);
+    }
+
+    @Override
+    public FailoverStarted withoutInputs() {
+        return new FailoverStarted(
+                operation,
+                epoch,
+                from,
+                to,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                candidates,
+                standbys,
+                revokedAt,
+                restored,
+                shared,
+                affirmedAt,
+                possibleLoss,
+                at);
     }
 
     /** Without a statement of the possible loss. */
@@ -104,6 +187,7 @@ public record FailoverStarted(
                 shared,
                 affirmedAt,
                 Optional.of(loss),
+                inputs,
                 at);
     }
 
@@ -169,6 +253,7 @@ public record FailoverStarted(
                 shared,
                 affirmedAt,
                 possibleLoss,
+                inputs,
                 at);
     }
 
@@ -189,6 +274,7 @@ public record FailoverStarted(
                 wal,
                 revision,
                 possibleLoss,
+                inputs,
                 at);
     }
 

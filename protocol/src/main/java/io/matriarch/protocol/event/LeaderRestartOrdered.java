@@ -1,12 +1,15 @@
 package io.matriarch.protocol.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** The policy restarts the leader's PostgreSQL in place rather than to lose what only its disk has. */
 public record LeaderRestartOrdered(
@@ -16,11 +19,35 @@ public record LeaderRestartOrdered(
         List<Evidence> evidence,
         List<CandidateVerdict> candidates,
         String reason,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
         Instant at)
-        implements ClusterEvent {
+        implements ClusterEvent, PolicyDecision {
 
     public LeaderRestartOrdered {
         evidence = List.copyOf(evidence);
         candidates = List.copyOf(candidates);
+    }
+
+    /** Without recorded inputs. */
+    public LeaderRestartOrdered(
+            OperationId operation,
+            Epoch epoch,
+            InstanceId leader,
+            List<Evidence> evidence,
+            List<CandidateVerdict> candidates,
+            String reason,
+            Instant at) {
+        this(operation, epoch, leader, evidence, candidates, reason, Optional.empty(), at);
+    }
+
+    @Override
+    public LeaderRestartOrdered decidedOn(DecisionInputs recorded) {
+        return new LeaderRestartOrdered(
+                operation, epoch, leader, evidence, candidates, reason, Optional.of(recorded), at);
+    }
+
+    @Override
+    public LeaderRestartOrdered withoutInputs() {
+        return new LeaderRestartOrdered(operation, epoch, leader, evidence, candidates, reason, at);
     }
 }

@@ -1,12 +1,15 @@
 package io.matriarch.protocol.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The standbys are taken away from a leader that is suspected: they pledge {@code epoch}, and it can acknowledge nothing any more.
@@ -24,10 +27,59 @@ public record RevocationStarted(
         Instant failedAt,
         Instant suspectedAt,
         List<Evidence> evidence,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
         Instant at)
-        implements ClusterEvent {
+        implements ClusterEvent, PolicyDecision {
 
     public RevocationStarted {
         evidence = List.copyOf(evidence);
+    }
+
+    /** Without recorded inputs. */
+    public RevocationStarted(
+            OperationId operation,
+            Epoch epoch,
+            InstanceId from,
+            StandbyRecord standbys,
+            long recordedAt,
+            String reason,
+            Instant failedAt,
+            Instant suspectedAt,
+            List<Evidence> evidence,
+            Instant at) {
+        this(
+                operation,
+                epoch,
+                from,
+                standbys,
+                recordedAt,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                Optional.empty(),
+                at);
+    }
+
+    @Override
+    public RevocationStarted decidedOn(DecisionInputs recorded) {
+        return new RevocationStarted(
+                operation,
+                epoch,
+                from,
+                standbys,
+                recordedAt,
+                reason,
+                failedAt,
+                suspectedAt,
+                evidence,
+                Optional.of(recorded),
+                at);
+    }
+
+    @Override
+    public RevocationStarted withoutInputs() {
+        return new RevocationStarted(
+                operation, epoch, from, standbys, recordedAt, reason, failedAt, suspectedAt, evidence, at);
     }
 }

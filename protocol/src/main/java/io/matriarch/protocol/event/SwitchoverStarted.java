@@ -2,6 +2,7 @@ package io.matriarch.protocol.event;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
@@ -21,11 +22,34 @@ public record SwitchoverStarted(
         InstanceId to,
         List<CandidateVerdict> candidates,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> reason,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
         Instant at)
-        implements ClusterEvent {
+        implements ClusterEvent, PolicyDecision {
 
     public SwitchoverStarted {
         candidates = List.copyOf(candidates);
+    }
+
+    /** Without recorded inputs. */
+    public SwitchoverStarted(
+            OperationId operation,
+            Epoch epoch,
+            InstanceId from,
+            InstanceId to,
+            List<CandidateVerdict> candidates,
+            Optional<String> reason,
+            Instant at) {
+        this(operation, epoch, from, to, candidates, reason, Optional.empty(), at);
+    }
+
+    @Override
+    public SwitchoverStarted decidedOn(DecisionInputs recorded) {
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, Optional.of(recorded), at);
+    }
+
+    @Override
+    public SwitchoverStarted withoutInputs() {
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, at);
     }
 
     /** Somebody asked for it. */
@@ -41,6 +65,6 @@ public record SwitchoverStarted(
 
     /** The same, and says why. */
     public SwitchoverStarted because(String why) {
-        return new SwitchoverStarted(operation, epoch, from, to, candidates, Optional.of(why), at);
+        return new SwitchoverStarted(operation, epoch, from, to, candidates, Optional.of(why), inputs, at);
     }
 }

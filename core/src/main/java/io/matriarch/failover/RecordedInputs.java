@@ -1,0 +1,104 @@
+package io.matriarch.failover;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.PolicyDecision;
+import io.matriarch.protocol.evidence.DecisionInputs;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Converts between the policy's arguments and the form in which a decision records them. Whatever the policy begins to read has to be added
+ * here or in {@link RecordedObservations}; the simulator runs every recorded decision again and reports one that comes out differently.
+ */
+public final class RecordedInputs {
+
+    private RecordedInputs() {}
+
+    /** {@code events}, each decision among them with the inputs from which it was made. */
+    public static List<ClusterEvent> addTo(
+            List<ClusterEvent> events,
+            ClusterState state,
+            Observations seen,
+            Optional<DecisionInputs.Request> request) {
+        return events.isEmpty()
+                ? events
+                : events.stream()
+                        .map(event -> event instanceof PolicyDecision decision
+                                ? decision.decidedOn(of(state, seen, request))
+                                : event)
+                        .toList();
+    }
+
+    /** The inputs of a decision in a cluster that has a leader. */
+    public static DecisionInputs of(ClusterState state, Observations seen, Optional<DecisionInputs.Request> request) {
+        var leader = state.leader().orElseThrow();
+        return new DecisionInputs(
+                state.settings().rto(),
+                state.settings().rpoBytes(),
+                state.epoch(),
+                new Leadership(leader.instance(), leader.epoch(), leader.timeline(), leader.since(), leader.begins()),
+                state.instances().values().stream()
+                        .map(RecordedInputs::withoutSettings)
+                        .toList(),
+                state.standbys(),
+                state.paused(),
+                state.system(),
+                state.upstream(),
+                state.suspicion().map(RecordedInputs::withoutReasons),
+                state.change(),
+                request,
+                RecordedObservations.of(
+                        state,
+                        seen,
+                        request.filter(DecisionInputs.Request::switchover).isPresent()));
+    }
+
+    private static InstanceState withoutSettings(InstanceState instance) {
+        return new InstanceState(
+                instance.spec().with(Optional.empty()),
+                instance.membership(),
+                instance.since(),
+                Optional.empty(),
+                instance.task());
+    }
+
+    private static Suspicion withoutReasons(Suspicion suspicion) {
+        return new Suspicion(
+                suspicion.lastWellAt(),
+                suspicion.since(),
+                suspicion.restartOrdered(),
+                suspicion.triedInVain(),
+                List.of());
+    }
+
+    /** A state that the policy cannot tell from the one that {@code inputs} were taken from. */
+    public static ClusterState state(DecisionInputs inputs) {
+        var instances = new TreeMap<InstanceId, InstanceState>();
+        inputs.instances().forEach(instance -> instances.put(instance.id(), instance));
+        return new ClusterState(
+                inputs.leader().instance().cluster(),
+                Lifecycle.MANAGED,
+                ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes()),
+                instances,
+                inputs.epoch(),
+                Optional.of(inputs.leader()),
+                inputs.change(),
+                inputs.suspicion(),
+                Optional.empty(),
+                inputs.paused(),
+                inputs.system(),
+                Optional.empty(),
+                Optional.empty(),
+                inputs.standbys(),
+                Optional.empty(),
+                inputs.upstream());
+    }
+}

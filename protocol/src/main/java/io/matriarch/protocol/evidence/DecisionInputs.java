@@ -1,0 +1,49 @@
+package io.matriarch.protocol.evidence;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that the failover policy read for one decision, so that it can be run again. The part of the cluster state is included because an
+ * agent may have decided on another state than the one that the journal replays to.
+ *
+ * @param epoch the highest epoch that had been decided on
+ * @param instances without their own PostgreSQL settings
+ * @param change the detaching of synchronous standbys that was in progress
+ * @param request set where an operator asked for the change
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record DecisionInputs(
+        Duration rto,
+        long rpoBytes,
+        Epoch epoch,
+        Leadership leader,
+        List<InstanceState> instances,
+        StandbySet standbys,
+        boolean paused,
+        Optional<SystemIdentifier> system,
+        Optional<UpstreamSpec> upstream,
+        Optional<Suspicion> suspicion,
+        Optional<LeadershipChange> change,
+        Optional<Request> request,
+        Observed observed) {
+
+    public DecisionInputs {
+        instances = List.copyOf(instances);
+    }
+
+    /** The arguments of {@code switchover} or {@code failover}. */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Request(boolean switchover, Optional<InstanceId> candidate, boolean force) {}
+}
