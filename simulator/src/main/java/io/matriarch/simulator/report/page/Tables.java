@@ -1,5 +1,7 @@
 package io.matriarch.simulator.report.page;
 
+import io.matriarch.html.Markup;
+
 /** Tables that scroll by themselves where the page is narrow, so that the page does not. */
 final class Tables {
 

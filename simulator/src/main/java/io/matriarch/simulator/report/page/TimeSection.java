@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report.page;
 
+import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Distribution;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.Words;

@@ -1,11 +1,11 @@
-package io.matriarch.simulator.report.page;
+package io.matriarch.html;
 
 import io.matriarch.protocol.Require;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Writes elements one after the other. What is text stays text, and what is opened is closed. */
-final class Markup {
+public final class Markup {
 
     private final StringBuilder out = new StringBuilder(64 * 1024);
     private final Deque<String> open = new ArrayDeque<>();
@@ -15,14 +15,14 @@ final class Markup {
      *
      * @param attributes names and values in turn
      */
-    Markup open(String tag, String... attributes) {
+    public Markup open(String tag, String... attributes) {
         start(tag, attributes);
         out.append('>');
         open.push(tag);
         return this;
     }
 
-    Markup close() {
+    public Markup close() {
         out.append("</").append(open.pop()).append('>');
         if (open.size() < 4) {
             out.append('\n');
@@ -30,25 +30,25 @@ final class Markup {
         return this;
     }
 
-    Markup text(String text) {
+    public Markup text(String text) {
         escape(text);
         return this;
     }
 
     /** An element with nothing but text in it. */
-    Markup leaf(String tag, String text, String... attributes) {
+    public Markup leaf(String tag, String text, String... attributes) {
         return open(tag, attributes).text(text).close();
     }
 
     /** An element that has no content: a void one of HTML, or any of SVG. */
-    Markup empty(String tag, String... attributes) {
+    public Markup empty(String tag, String... attributes) {
         start(tag, attributes);
         out.append("/>");
         return this;
     }
 
     /** A style sheet or a script of our own, neither of which has anything to escape in it. */
-    Markup source(String tag, String source) {
+    public Markup source(String tag, String source) {
         Require.that(source.indexOf('<') < 0 && source.indexOf('&') < 0, "an embedded %s contains '<' or '&'", tag);
         start(tag);
         out.append(">\n").append(source).append("</").append(tag).append(">\n");
