@@ -8,7 +8,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cls }} has no primary and accepts no writes"
-          description: "Run `matriarch events {{ $labels.cls }}` to see why no replica was promoted."
+          description: "Run `matriarch explain {{ $labels.cls }}` to see why no replica was promoted."
 
       - alert: FailoverRefused
         expr: increase(matriarch_failover_refusals_total[10m]) > 0
@@ -22,7 +22,7 @@ groups:
         labels: { severity: info }
         annotations:
           summary: "{{ $labels.cls }} has failed over"
-          description: "Run `matriarch events {{ $labels.cls }}` for the reason."
+          description: "Run `matriarch explain {{ $labels.cls }}` for the reason."
 
       - alert: ClusterNotWhole
         expr: sum by (cls) (matriarch_instances{state!~"running|streaming"}) > 0
@@ -31,6 +31,38 @@ groups:
         annotations:
           summary: "{{ $value }} instances of {{ $labels.cls }} are neither primary nor streaming"
           description: "Run `matriarch list {{ $labels.cls }}` and read the STATE and NOTE columns."
+
+      - alert: FailoverWouldFail
+        expr: max by (cls) (matriarch_risk_findings{about="failover"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cls }} could not fail over automatically now"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: FailoverWouldBeSlow
+        expr: max by (cls) (matriarch_risk_findings{about="successor"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A failover of {{ $labels.cls }} would not restore writes promptly"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: FailoverWouldLoseSlots
+        expr: max by (cls) (matriarch_risk_findings{about="slots"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A failover of {{ $labels.cls }} would lose replication slots"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: BackupAtRisk
+        expr: max by (cls) (matriarch_risk_findings{about="backup"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cls }} has no recent backup, or its WAL is not archived"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
 
       - alert: OrchestratorDown
         expr: up{job="matriarch"} == 0

@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.matriarch.explain.EventTypes;
 import io.matriarch.http.wire.EventsBody;
 import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
@@ -11,6 +12,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,6 +28,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  matriarch events pg-test",
             "  matriarch events pg-test --follow",
+            "  matriarch events pg-test --since 2h --type leader,failover",
             "  matriarch events pg-test --from 17 --output json",
             "",
             "JSON output has one object per line: {\"sequence\", \"type\", \"at\", ...}."
@@ -50,6 +56,27 @@ final class EventsCommand extends ClientCommand {
             description = "First sequence number to show (default: ${DEFAULT-VALUE}).")
     private long from = 1;
 
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = Times.class,
+            description = "Only events from this ISO 8601 time, date or age on, e.g. 2h.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = Times.class,
+            description = "Only events up to this time.")
+    private @Nullable String until;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description =
+                    "Only events of these comma-separated types, e.g. leader-suspected. A first word such as failover matches all that begin with it.")
+    private List<String> types = new ArrayList<>();
+
     /** The forms of the answer, as they are spelt on the command line. */
     enum Output {
         text,
@@ -68,30 +95,51 @@ final class EventsCommand extends ClientCommand {
         if (from < 1) {
             throw CliFailure.usage("--from must be 1 or greater");
         }
+        if (follow && until != null) {
+            throw CliFailure.usage("--follow and --until cannot be used together");
+        }
         var name = cluster;
+        var wanted = wantedTypes();
         if (follow) {
-            follow(server, name);
+            follow(server, name, since == null ? from : list(server, name), wanted);
         } else {
             list(server, name);
         }
         return ExitCode.DONE;
     }
 
-    private void list(ServerClient server, ClusterName name) {
+    private Predicate<JsonNode> wantedTypes() {
+        if (types.isEmpty()) {
+            return _ -> true;
+        }
+        try {
+            var names = EventTypes.parse(String.join(",", types)).names();
+            return event -> names.contains(event.path("type").asText());
+        } catch (IllegalArgumentException invalid) {
+            throw CliFailure.usage("--type '%s': %s".formatted(String.join(",", types), invalid.getMessage()));
+        }
+    }
+
+    /** Returns the sequence number after the end of the journal. */
+    private long list(ServerClient server, ClusterName name) {
         var next = from;
         while (true) {
-            var page = server.get(Paths.events(name, next), EventsBody.class);
+            var query = new Query(Paths.events(name, next))
+                    .with("since", since)
+                    .with("until", until)
+                    .with("type", types.isEmpty() ? null : String.join(",", types));
+            var page = server.get(query.toString(), EventsBody.class);
             page.events().forEach(this::show);
             if (page.events().isEmpty()) {
-                return;
+                return page.next();
             }
             next = page.next();
         }
     }
 
     /** Ends with the process, or when the server stays away; a connection that breaks is made again where it broke. */
-    private void follow(ServerClient server, ClusterName name) {
-        var next = from;
+    private void follow(ServerClient server, ClusterName name, long first, Predicate<JsonNode> wanted) {
+        var next = first;
         var seen = false;
         var giveUpAt = shell().deadline(PATIENCE);
         while (true) {
@@ -102,7 +150,9 @@ final class EventsCommand extends ClientCommand {
                     giveUpAt = shell().deadline(PATIENCE);
                     if (line.startsWith(DATA)) {
                         var event = JSON.readTree(line.substring(DATA.length()));
-                        show(event);
+                        if (wanted.test(event)) {
+                            show(event);
+                        }
                         next = event.path("sequence").asLong() + 1;
                     }
                 }

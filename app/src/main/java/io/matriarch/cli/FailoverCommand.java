@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch failover pg-test",
+            "  matriarch failover pg-test --dry-run",
             "  matriarch failover pg-test --candidate pg-test-3 --force"
         })
 final class FailoverCommand extends OperationCommand {
@@ -36,6 +38,9 @@ final class FailoverCommand extends OperationCommand {
             description = "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first.")
     private boolean force;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     FailoverCommand(Shell shell) {
         super(shell);
     }
@@ -43,6 +48,16 @@ final class FailoverCommand extends OperationCommand {
     @Override
     ClusterName cluster() {
         return cluster;
+    }
+
+    @Override
+    boolean previews(ServerClient server) {
+        return dryRun.show(
+                shell(),
+                server,
+                new Query(Paths.cluster(cluster) + "/preview/failover")
+                        .with("candidate", candidate)
+                        .with("force", force));
     }
 
     @Override

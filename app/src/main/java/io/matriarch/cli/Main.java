@@ -119,6 +119,9 @@ public final class Main implements Runnable {
             new RemoveCommand(shell),
             new EventsCommand(shell),
             new ReplayCommand(shell),
+            new ExplainCommand(shell),
+            new RiskCommand(shell),
+            new SlaCommand(shell),
             JournalCommand.withSubcommands(shell),
         };
     }

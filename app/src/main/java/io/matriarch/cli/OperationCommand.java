@@ -26,6 +26,9 @@ abstract class OperationCommand extends ChangeCommand {
 
     @Override
     final int run(ServerClient server) {
+        if (previews(server)) {
+            return ExitCode.DONE;
+        }
         var answer = begin(server);
         var story = new OperationStory(server, shell());
         var parting = "the operation continues on the server; see matriarch events " + cluster();
@@ -38,6 +41,11 @@ abstract class OperationCommand extends ChangeCommand {
     }
 
     abstract ClusterName cluster();
+
+    /** Shows what would happen if only that was asked for, and says whether it was. */
+    boolean previews(ServerClient server) {
+        return false;
+    }
 
     /** How long it is waited for when nobody says so. */
     Duration patience() {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch switchover pg-test",
+            "  matriarch switchover pg-test --dry-run",
             "  matriarch switchover pg-test --candidate pg-test-2",
             "",
             "Waits up to 30 s for the replication slots on the candidate to be synchronized, and is refused if they are not ready by then."
@@ -39,6 +41,9 @@ final class SwitchoverCommand extends OperationCommand {
             description = "Replica to promote (default: the most advanced eligible replica).")
     private @Nullable InstanceId candidate;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     SwitchoverCommand(Shell shell) {
         super(shell);
     }
@@ -46,6 +51,14 @@ final class SwitchoverCommand extends OperationCommand {
     @Override
     ClusterName cluster() {
         return cluster;
+    }
+
+    @Override
+    boolean previews(ServerClient server) {
+        return dryRun.show(
+                shell(),
+                server,
+                new Query(Paths.cluster(cluster) + "/preview/switchover").with("candidate", candidate));
     }
 
     @Override

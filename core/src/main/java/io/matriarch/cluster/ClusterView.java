@@ -19,18 +19,30 @@ import java.util.TreeMap;
  * @param sequence the sequence number of the last event in {@code state}
  * @param archives the repositories of backups, by the instance that has seen them
  * @param parameters what each server that runs makes of the declared ones
+ * @param live absent in a view that no actor has made
  */
 public record ClusterView(
         ClusterState state,
         long sequence,
         List<Row> rows,
         SortedMap<InstanceId, ArchiveReport> archives,
-        SortedMap<InstanceId, ParameterReport> parameters) {
+        SortedMap<InstanceId, ParameterReport> parameters,
+        Optional<LiveInputs> live) {
 
     public ClusterView {
         rows = List.copyOf(rows);
         archives = Collections.unmodifiableSortedMap(new TreeMap<>(archives));
         parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
+    }
+
+    /** Without live inputs. */
+    public ClusterView(
+            ClusterState state,
+            long sequence,
+            List<Row> rows,
+            SortedMap<InstanceId, ArchiveReport> archives,
+            SortedMap<InstanceId, ParameterReport> parameters) {
+        this(state, sequence, rows, archives, parameters, Optional.empty());
     }
 
     /** One without backups, whose servers say nothing of their parameters. */

@@ -45,6 +45,11 @@ public final class SteadyClock implements InstantSource {
         return last;
     }
 
+    /** The last time that it has told. Reading this does not move the clock. */
+    Instant last() {
+        return last;
+    }
+
     /** From now on it is later than {@code moment}, by whosever clock that was. */
     void isAfter(Instant moment) {
         if (instant().isBefore(moment)) {

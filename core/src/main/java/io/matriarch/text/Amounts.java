@@ -15,6 +15,24 @@ public final class Amounts {
         return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.3f s" : "%.1f s", value);
     }
 
+    /** A duration in its two largest units, such as {@code 3 h 20 min}; as {@link #seconds} below two minutes. */
+    public static String duration(Duration duration) {
+        if (duration.toDays() > 1) {
+            return "%d d %d h".formatted(duration.toDays(), duration.toHoursPart());
+        }
+        if (duration.toHours() > 1) {
+            return "%d h %d min".formatted(duration.toHours(), duration.toMinutesPart());
+        }
+        return duration.toMinutes() > 1
+                ? "%d min %d s".formatted(duration.toMinutes(), duration.toSecondsPart())
+                : seconds(duration);
+    }
+
+    /** The same of a number of seconds. */
+    public static String duration(double seconds) {
+        return duration(Duration.ofMillis(Math.round(seconds * 1_000)));
+    }
+
     /** A number of bytes with a unit. */
     public static String bytes(long bytes) {
         if (bytes < 1_024) {

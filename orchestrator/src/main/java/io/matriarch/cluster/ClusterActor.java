@@ -13,6 +13,7 @@ import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.javadsl.CommandHandlerWithReply;
+import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
@@ -584,12 +585,15 @@ public final class ClusterActor
     }
 
     private ClusterView view(ClusterState state) {
+        var change = new ClusterCommand.Switchover(Optional.empty());
+        var refusal = deciderKey.flatMap(key -> key.refusal(state, lastSequenceNumber(context), seen, change));
         return new ClusterView(
                 state,
                 lastSequenceNumber(context),
                 InstanceRows.of(state, seen),
                 InstanceRows.archives(state, seen),
-                InstanceRows.parameters(state, seen));
+                InstanceRows.parameters(state, seen),
+                Optional.of(LiveInputs.of(state, seen, clock.last(), refusal)));
     }
 
     private Logger log() {

@@ -63,7 +63,7 @@ final class AuditResource {
 
     private CompletionStage<VerificationBody> compared(ClusterName cluster, ClusterView live) {
         var lived = new EventLog.StateAt(live.state(), live.sequence());
-        return journal.at(cluster, live.sequence())
+        return journal.replayed(cluster, live.sequence())
                 .thenApply(replayed -> VerificationBody.of(cluster, Verification.of(lived, replayed)));
     }
 }

@@ -5,12 +5,16 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.explain.EventTypes;
 import io.matriarch.http.wire.EventBody;
 import io.matriarch.http.wire.EventsBody;
-import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** A cluster's journal: in stretches, or as a stream that goes on. */
 final class EventResource {
@@ -20,8 +24,10 @@ final class EventResource {
 
     private final Journal journal;
     private final EventStream stream;
+    private final InstantSource clock;
 
-    EventResource(Journal journal, EventStream stream) {
+    EventResource(Journal journal, EventStream stream, InstantSource clock) {
+        this.clock = clock;
         this.journal = journal;
         this.stream = stream;
     }
@@ -38,20 +44,40 @@ final class EventResource {
                 .isPresent()) {
             return follow(call);
         }
-        var cluster = call.allowing("from", "limit").cluster();
+        var cluster = call.allowing("from", "limit", "since", "until", "type").cluster();
         var from = from(call);
         var limit = (int) call.number("limit", 1, MOST_AT_ONCE, USUAL);
+        var wanted = filter(call);
         return journal.requireKnown(cluster)
-                .thenCompose(known -> journal.read(cluster, from, limit))
-                .thenApply(entries -> Answers.json(200, body(cluster, from, entries)));
+                .thenCompose(known -> journal.async(() -> Answers.json(200, body(cluster, from, limit, wanted))));
     }
 
-    private static EventsBody body(ClusterName cluster, long from, List<EventLog.Entry> entries) {
-        var events = entries.stream().<JsonNode>map(EventBody::of).toList();
-        return new EventsBody(
-                cluster.value(),
-                events,
-                entries.isEmpty() ? from : entries.getLast().sequence() + 1);
+    private Predicate<ClusterEvent> filter(Call call) {
+        var period = Period.of(call, clock.instant());
+        var types = call.parameter("type").map(text -> {
+            try {
+                return EventTypes.parse(text);
+            } catch (IllegalArgumentException invalid) {
+                throw Call.invalidParameter("type", text, String.valueOf(invalid.getMessage()));
+            }
+        });
+        return event -> period.contains(event.at())
+                && types.map(some -> some.contains(event)).orElse(true);
+    }
+
+    /** Reads on until {@code limit} events match, so an answer without events means the end of the journal. */
+    private EventsBody body(ClusterName cluster, long from, int limit, Predicate<ClusterEvent> wanted) {
+        var events = new ArrayList<JsonNode>();
+        var next = from;
+        var entries = journal.entries(cluster, from);
+        while (events.size() < limit && entries.hasNext()) {
+            var entry = entries.next();
+            next = entry.sequence() + 1;
+            if (wanted.test(entry.event())) {
+                events.add(EventBody.of(entry));
+            }
+        }
+        return new EventsBody(cluster.value(), events, next);
     }
 
     private CompletionStage<HttpResponse> follow(Call call) {

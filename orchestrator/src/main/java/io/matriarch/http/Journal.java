@@ -1,23 +1,30 @@
 package io.matriarch.http;
 
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.audit.ReplayIndex;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The event log, whose calls block, on threads that may. */
 final class Journal {
 
+    private static final int PAGE = 1_000;
+
     private final EventLog log;
+    private final ReplayIndex index;
     private final Executor blocking;
 
     Journal(EventLog log, Executor blocking) {
         this.log = log;
+        this.index = new ReplayIndex(log);
         this.blocking = blocking;
     }
 
@@ -26,11 +33,26 @@ final class Journal {
     }
 
     CompletionStage<EventLog.StateAt> at(ClusterName cluster, long sequence) {
+        return async(() -> index.at(cluster, sequence));
+    }
+
+    /** From the first event on, as it is in the database now. */
+    CompletionStage<EventLog.StateAt> replayed(ClusterName cluster, long sequence) {
         return async(() -> log.at(cluster, sequence));
     }
 
     CompletionStage<EventLog.StateAt> at(ClusterName cluster, Instant time) {
-        return async(() -> log.at(cluster, time));
+        return async(() -> index.at(cluster, time));
+    }
+
+    /** The events from that number on, read a page at a time as they are asked for; blocks. */
+    Iterator<EventLog.Entry> entries(ClusterName cluster, long from) {
+        return Stream.iterate(
+                        log.read(cluster, from, PAGE),
+                        page -> !page.isEmpty(),
+                        page -> log.read(cluster, page.getLast().sequence() + 1, PAGE))
+                .flatMap(List::stream)
+                .iterator();
     }
 
     /** What a cluster has become by its last event; blocks. */

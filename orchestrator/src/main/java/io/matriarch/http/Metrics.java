@@ -45,6 +45,7 @@ final class Metrics implements AutoCloseable {
     private final MultiGauge instances;
     private final MultiGauge epochs;
     private final MultiGauge outages;
+    private final RiskMetrics risks = new RiskMetrics(registry);
     private volatile int clusters;
 
     Metrics(ClusterGateway gateway, EventLog log, ExecutorService blocking) {
@@ -105,6 +106,7 @@ final class Metrics implements AutoCloseable {
         instances.register(instanceRows, true);
         epochs.register(epochRows, true);
         outages.register(outageRows, true);
+        risks.show(views);
         return registry.scrape(EXPOSITION);
     }
 

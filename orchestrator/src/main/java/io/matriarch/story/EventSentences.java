@@ -273,7 +273,8 @@ public final class EventSentences {
         return "failover %sto %s started, epoch %s: %s%s".formatted(from, e.to(), e.epoch(), e.reason(), loss);
     }
 
-    private static String words(PossibleLoss loss) {
+    /** {@code none}, a size, or a size with its upper bound. */
+    public static String words(PossibleLoss loss) {
         var known = Amounts.bytes(loss.knownBytes());
         if (loss.atMostBytes().isEmpty()) {
             return "%s known, no upper bound".formatted(known);

@@ -366,8 +366,11 @@ class HttpApiTest {
                 .isTrue();
         assertThat(early.json().path("state").path("instances").has("pg-test-2"))
                 .isFalse();
-        var later = api.get("/v1/clusters/pg-test/state?at=2026-01-01T00:00:01.5Z");
-        assertThat(later.json().at("/state/change/kind").asText()).isEqualTo("bootstrap");
+        // Other tests append events with earlier times to the shared journal.
+        try (var untouched = TestApi.start()) {
+            var later = untouched.get("/v1/clusters/pg-test/state?at=2026-01-01T00:00:01.5Z");
+            assertThat(later.json().at("/state/change/kind").asText()).isEqualTo("bootstrap");
+        }
     }
 
     @Test

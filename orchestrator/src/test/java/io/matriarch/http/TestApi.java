@@ -143,6 +143,10 @@ public final class TestApi implements AutoCloseable {
                 Optional.empty());
     }
 
+    public void setNow(Instant time) {
+        now = time;
+    }
+
     HttpApi.Running server() {
         return server;
     }

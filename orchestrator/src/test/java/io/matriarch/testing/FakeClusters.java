@@ -5,7 +5,10 @@ import akka.stream.javadsl.Source;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.LiveInputs;
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.audit.EventLog.StateAt;
+import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import io.matriarch.persistence.projection.EventFeed;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
@@ -53,6 +56,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     private volatile Optional<ClusterState> live = Optional.empty();
     private volatile List<Shortfall> shortfalls = List.of();
     private volatile DriftReport drift = DriftReport.NONE;
+    private volatile Optional<LiveInputs> observed = Optional.empty();
 
     public synchronized void append(ClusterName cluster, ClusterEvent... events) {
         journals.computeIfAbsent(cluster, name -> new ArrayList<>()).addAll(List.of(events));
@@ -70,6 +74,11 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     /** The actor lives by another state than its journal tells. */
     public void pretend(ClusterState state) {
         live = Optional.of(state);
+    }
+
+    /** From now on every cluster's actor has observed this. */
+    public void observe(LiveInputs inputs) {
+        observed = Optional.of(inputs);
     }
 
     /** The commands that have come, in order. */
@@ -157,7 +166,8 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                 replayed.sequence(),
                 rows.getOrDefault(cluster, List.of()),
                 Collections.emptySortedMap(),
-                parameters(state)));
+                parameters(state),
+                observed));
     }
 
     private SortedMap<InstanceId, ParameterReport> parameters(ClusterState state) {

@@ -20,7 +20,11 @@ public final class Replay {
      * @throws IllegalArgumentException when an event is missing in between
      */
     public static StateAt upTo(ClusterName cluster, Iterator<Entry> entries, long sequence) {
-        var state = nothing(cluster);
+        return upTo(nothing(cluster), entries, sequence);
+    }
+
+    static StateAt upTo(StateAt start, Iterator<Entry> entries, long sequence) {
+        var state = start;
         while (state.sequence() < sequence && entries.hasNext()) {
             state = after(state, entries.next());
         }
@@ -35,7 +39,11 @@ public final class Replay {
      * @throws IllegalArgumentException when an event is missing in between
      */
     public static StateAt asOf(ClusterName cluster, Iterator<Entry> entries, Instant time) {
-        var state = nothing(cluster);
+        return asOf(nothing(cluster), entries, time);
+    }
+
+    static StateAt asOf(StateAt start, Iterator<Entry> entries, Instant time) {
+        var state = start;
         var then = state;
         while (entries.hasNext()) {
             var entry = entries.next();
@@ -47,7 +55,7 @@ public final class Replay {
         return then;
     }
 
-    private static StateAt nothing(ClusterName cluster) {
+    static StateAt nothing(ClusterName cluster) {
         return new StateAt(ClusterState.unknown(cluster), 0);
     }
 

@@ -1,0 +1,38 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.evidence.Observed;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a cluster's actor would decide on now, for forecasts and dry runs outside of it.
+ *
+ * @param at by the actor's clock
+ * @param replication the primary's {@code pg_stat_replication}, from the same moment as its WAL position
+ * @param refusal why the actor would take no command that changes the primary, whatever the policy says
+ */
+public record LiveInputs(
+        Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
+
+    public LiveInputs {
+        replication = List.copyOf(replication);
+    }
+
+    /** Those of a cluster with that state and those observations. */
+    public static LiveInputs of(ClusterState state, Observations seen, Instant now, Optional<Refusal> refusal) {
+        return new LiveInputs(
+                now,
+                RecordedObservations.of(state, seen, true),
+                state.leader()
+                        .flatMap(leader -> seen.node(leader.instance()).postgres())
+                        .map(PostgresReport::standbys)
+                        .orElse(List.of()),
+                refusal);
+    }
+}

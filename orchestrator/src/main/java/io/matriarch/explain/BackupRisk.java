@@ -1,0 +1,63 @@
+package io.matriarch.explain;
+
+import io.matriarch.calendar.Crontab;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.text.Amounts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** What would be in the way of a restore, in a cluster that declares backups. */
+final class BackupRisk {
+
+    /** A new primary takes its first backup by itself. */
+    private static final Duration FIRST_BACKUP = Duration.ofHours(1);
+
+    private static final Duration OLD_WITHOUT_SCHEDULE = Duration.ofDays(7);
+
+    private BackupRisk() {}
+
+    static List<Risk.Finding> of(ClusterView view, Instant now) {
+        var state = view.state();
+        var leader = state.leader().orElseThrow();
+        var declared = state.settings().around().backups();
+        var own = view.archives().get(leader.instance());
+        if (declared.isEmpty() || state.isStandby() || own == null) {
+            return List.of();
+        }
+        var findings = new ArrayList<Risk.Finding>();
+        own.trouble().ifPresent(why -> findings.add(Risk.Finding.warning("archive-failing", why)));
+        var newest = view.archives().values().stream()
+                .flatMap(archive -> archive.backups().stream())
+                .map(ArchiveReport.Backup::endedAt)
+                .max(Comparator.naturalOrder());
+        if (newest.isEmpty() && now.isAfter(leader.since().plus(FIRST_BACKUP))) {
+            findings.add(Risk.Finding.warning(
+                    "no-backup", "there is no backup; run `matriarch backup %s`".formatted(state.name())));
+        }
+        newest.filter(end -> end.isBefore(oldestAcceptable(declared.get(), now)))
+                .ifPresent(end -> findings.add(Risk.Finding.warning(
+                        "backup-old",
+                        "the newest backup is %s old".formatted(Amounts.duration(Duration.between(end, now))))));
+        return findings;
+    }
+
+    /** The last scheduled backup may still be running, so the one before it counts. */
+    private static Instant oldestAcceptable(BackupSpec declared, Instant now) {
+        return lastScheduled(declared, now)
+                .flatMap(last -> lastScheduled(declared, last.minusSeconds(1)))
+                .orElse(now.minus(OLD_WITHOUT_SCHEDULE));
+    }
+
+    private static Optional<Instant> lastScheduled(BackupSpec declared, Instant before) {
+        return declared.schedule().stream()
+                .flatMap(schedule -> schedule.entries().stream())
+                .flatMap(entry -> Crontab.last(entry.times(), before).stream())
+                .max(Comparator.naturalOrder());
+    }
+}

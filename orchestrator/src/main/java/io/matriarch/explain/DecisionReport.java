@@ -1,0 +1,150 @@
+package io.matriarch.explain;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.DecisionInputs;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.evidence.Observed;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.story.EventSentences;
+import io.matriarch.text.Amounts;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A decision of the policy for people and programs.
+ *
+ * @param sequence of the event that records it; absent for a forecast
+ * @param agent the instance whose agent decided; absent if an orchestrator did
+ * @param action {@code none}, {@code wait}, {@code refuse}, {@code restart}, {@code detach}, {@code promote} or {@code switch-over}
+ * @param inputsRecorded whether it can be run again with other settings
+ */
+@JsonNaming(SnakeCaseStrategy.class)
+public record DecisionReport(
+        Optional<Long> sequence,
+        Instant at,
+        Optional<String> agent,
+        String action,
+        Optional<String> target,
+        Optional<String> code,
+        String headline,
+        String reason,
+        List<Fact> evidence,
+        List<Candidate> candidates,
+        Optional<String> possibleLoss,
+        boolean inputsRecorded) {
+
+    /**
+     * One observation.
+     *
+     * @param ageSeconds how long before the decision it was made; for the leader key, since when etcd had said so
+     */
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Fact(String text, double ageSeconds) {}
+
+    /**
+     * The verdict on one instance.
+     *
+     * @param verdict {@code chosen}, {@code eligible} or {@code rejected}
+     * @param reportAgeSeconds how old its last report was
+     */
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Candidate(
+            String instance,
+            String verdict,
+            String reason,
+            Optional<String> lsn,
+            Optional<Integer> timeline,
+            Optional<Long> lagBytes,
+            Optional<Double> reportAgeSeconds) {}
+
+    static DecisionReport of(Step step, Ruling ruling) {
+        return of(Optional.of(step), ruling, step.event().at(), step.inputs().map(DecisionInputs::observed));
+    }
+
+    static DecisionReport of(Optional<Step> step, Ruling ruling, Instant at, Optional<Observed> observed) {
+        return new DecisionReport(
+                step.map(Step::sequence),
+                at,
+                step.flatMap(Step::agent).map(InstanceId::value),
+                Figures.word(ruling.action()),
+                ruling.target().map(InstanceId::value),
+                ruling.code(),
+                ruling.headline(),
+                ruling.reason(),
+                facts(ruling.evidence(), at, observed),
+                ruling.candidates().stream()
+                        .map(verdict -> candidate(verdict, ruling, at, observed))
+                        .toList(),
+                ruling.loss().map(EventSentences::words),
+                step.flatMap(Step::inputs).isPresent());
+    }
+
+    static List<Fact> facts(List<Evidence> evidence, Instant at, Optional<Observed> observed) {
+        return evidence.stream()
+                .map(fact -> new Fact(
+                        fact.sentence(),
+                        Figures.seconds(
+                                observed.flatMap(seen -> observedAt(fact.fact(), seen))
+                                        .orElse(fact.seenAt()),
+                                at)))
+                .toList();
+    }
+
+    /** These facts bear the time of the decision, and the inputs know better. */
+    private static Optional<Instant> observedAt(Evidence fact, Observed seen) {
+        return switch (fact) {
+            case Evidence.LeaderKeyAbsent _, Evidence.LeaderKeyHeld _, Evidence.LeaderKeyUnknown _ ->
+                Optional.of(seen.key().since());
+            case Evidence.StandbyReceives e -> reportedAt(e.standby(), seen);
+            case Evidence.StandbyCutOff e -> reportedAt(e.standby(), seen);
+            case Evidence.Pledged e -> reportedAt(e.standby(), seen);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Instant> reportedAt(InstanceId instance, Observed seen) {
+        return seen.node(instance).flatMap(Observed.Node::reportedAt);
+    }
+
+    private static Candidate candidate(
+            CandidateVerdict verdict, Ruling ruling, Instant at, Optional<Observed> observed) {
+        return new Candidate(
+                verdict.instance().value(),
+                Figures.word(verdict.verdict()),
+                reason(verdict, ruling),
+                verdict.received().map(Lsn::toString),
+                verdict.timeline().map(Timeline::value),
+                verdict.lagBytes(),
+                observed.flatMap(seen -> reportedAt(verdict.instance(), seen)).map(then -> Figures.seconds(then, at)));
+    }
+
+    /** The policy's verdicts say why an instance is eligible, not why another was preferred. */
+    private static String reason(CandidateVerdict verdict, Ruling ruling) {
+        if (ruling.action() == Ruling.Action.RESTART) {
+            return verdict.lagBytes()
+                    .filter(lag -> lag > 0 && verdict.reason().startsWith("replication lag"))
+                    .map(lag -> "lacks the last %s of the primary's WAL, which a restart keeps"
+                            .formatted(Amounts.bytes(lag)))
+                    .orElse(verdict.reason());
+        }
+        var chosen = ruling.candidates().stream()
+                .filter(other -> other.verdict() == CandidateVerdict.Verdict.CHOSEN)
+                .findFirst();
+        if (verdict.verdict() != CandidateVerdict.Verdict.ELIGIBLE
+                || chosen.flatMap(CandidateVerdict::lagBytes).isEmpty()
+                || verdict.lagBytes().isEmpty()) {
+            return verdict.reason();
+        }
+        var behind = verdict.lagBytes().get() - chosen.get().lagBytes().get();
+        if (behind > 0) {
+            return "has %s less WAL than %s"
+                    .formatted(Amounts.bytes(behind), chosen.get().instance());
+        }
+        return behind == 0 ? "has the same WAL as " + chosen.get().instance() : verdict.reason();
+    }
+}

@@ -1,0 +1,147 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.AgentReactions;
+import io.matriarch.cluster.LiveInputs;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
+import io.matriarch.failover.Timings;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Changes the live observations to what they would be after a failure, and asks the production policy what follows. */
+final class Forecast {
+
+    /** The standbys report after the leader key is gone, and the policy is asked after they have. */
+    private static final Duration MOMENT = Duration.ofMillis(1);
+
+    private final ClusterState state;
+    private final Leadership leader;
+    private final LiveInputs live;
+    private final Observations seen;
+    private final Timings timings;
+
+    /** @param state with a leader */
+    Forecast(ClusterState state, LiveInputs live) {
+        this.state = state;
+        this.leader = state.leader().orElseThrow();
+        this.live = live;
+        this.seen = RecordedObservations.restore(live.observed());
+        this.timings = Timings.of(state.settings());
+    }
+
+    Observations seen() {
+        return seen;
+    }
+
+    /** How long it takes until a primary whose host is gone can no longer write: its lease, or in quorum mode the probes. */
+    Duration untilFenced() {
+        return state.isQuorum()
+                ? timings.silence().multipliedBy(5).dividedBy(4)
+                : timings.lease().ttl();
+    }
+
+    /** The last decision after the primary's host has vanished. */
+    Ruling afterHostLoss() {
+        var then = live.at().plus(untilFenced());
+        var after = seen.with(leader.instance(), node -> node.detached(live.at(), false, "the host is lost"));
+        if (!state.isQuorum() && after.key() instanceof LeaderKey.Held held) {
+            after = after.keySeen(
+                    new LeaderKey.Absent(
+                            held.epoch(), held.revision() + 1, held.standbys(), held.affirmedAt(), held.ahead()),
+                    then.minus(MOMENT));
+        }
+        after = standbysReport(after, then, Optional.empty());
+        var ruling = PolicyRun.automatic(state, after, then);
+        return ruling.action() == Ruling.Action.DETACH
+                ? afterDetaching(
+                        AgentReactions.react(state, after, then, PolicyRun.IDS).events(), then)
+                : ruling;
+    }
+
+    /** The decision once every reachable standby has detached, as {@code events} order them to. */
+    Ruling afterDetaching(List<ClusterEvent> events, Instant then) {
+        var detaching = events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
+        return PolicyRun.automatic(detaching, standbysReport(seen, then, Optional.of(detaching.epoch())), then);
+    }
+
+    /** A standby that has been silent for long is not expected to report in time. */
+    private Observations standbysReport(Observations before, Instant then, Optional<Epoch> detachedFor) {
+        var after = before;
+        for (var id : state.instances().keySet()) {
+            if (!id.equals(leader.instance())) {
+                after = after.with(
+                        id,
+                        node -> node.word()
+                                .filter(_ -> node.reportedAfter(live.at().minus(timings.tolerance())))
+                                .map(report -> node.reported(cutOff(report, detachedFor), then))
+                                .orElseGet(() -> node.detached(live.at(), false, "it does not report")));
+            }
+        }
+        return after;
+    }
+
+    private AgentReport cutOff(AgentReport report, Optional<Epoch> detachedFor) {
+        var server = report.postgres();
+        var address = state.instance(leader.instance()).orElseThrow().spec().address();
+        return new AgentReport(
+                report.sequence(),
+                report.instance(),
+                detachedFor.orElse(report.accepted()),
+                new PostgresReport(
+                                server.state(),
+                                server.role(),
+                                server.system(),
+                                server.timeline(),
+                                server.position().map(own -> position(report.instance(), own)),
+                                server.replayed(),
+                                Optional.empty(),
+                                List.of(),
+                                server.version(),
+                                server.failure())
+                        .with(server.supplies()),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                detachedFor,
+                report.ailment(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER)),
+                Optional.empty());
+    }
+
+    /**
+     * Agents report at different moments, so on a busy cluster their own positions differ by what is written in between. The primary's view
+     * of all standbys is of one moment. A cascading standby has no more than the best of those.
+     */
+    private Lsn position(InstanceId standby, Lsn own) {
+        var links = live.replication().stream()
+                .filter(link -> state.instances().keySet().stream()
+                        .anyMatch(id -> StandbyName.isOf(id, link.applicationName())))
+                .toList();
+        return flushed(links.stream().filter(link -> StandbyName.isOf(standby, link.applicationName())))
+                .orElseGet(() -> flushed(links.stream()).map(own::min).orElse(own));
+    }
+
+    private static Optional<Lsn> flushed(Stream<PostgresReport.StandbyLink> links) {
+        return links.flatMap(link -> link.flushed().stream()).max(Comparator.naturalOrder());
+    }
+}

@@ -1,0 +1,223 @@
+package io.matriarch.explain;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverDeferred;
+import io.matriarch.protocol.event.FailoverRefused;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.SwitchoverPrepared;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.evidence.QuarantinedWal;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The events of one incident, from the one that begins it until the cluster has a trusted primary and no change in progress. */
+final class IncidentEvents {
+
+    /** What began an incident. */
+    enum Kind {
+        FAILURE,
+        MANUAL_FAILOVER,
+        SWITCHOVER,
+        RESTART,
+        RESTORE,
+        PROMOTION;
+
+        static Optional<Kind> begunBy(ClusterEvent event, ClusterState before) {
+            return Optional.ofNullable(
+                    switch (event) {
+                        case LeaderSuspected _, LeaderRestartOrdered _, FailoverDeferred _, FailoverRefused _ ->
+                            FAILURE;
+                        case RevocationStarted e -> isRequested(e.evidence()) ? MANUAL_FAILOVER : FAILURE;
+                        case FailoverStarted e when e.restored().isPresent() -> RESTORE;
+                        case FailoverStarted e
+                        when before.isStandby()
+                                && e.evidence().size() <= 1
+                                && !e.from().equals(Optional.of(e.to())) -> SWITCHOVER;
+                        case FailoverStarted e -> isRequested(e.evidence()) ? MANUAL_FAILOVER : FAILURE;
+                        case SwitchoverStarted _ -> SWITCHOVER;
+                        case PromotionStarted _ -> PROMOTION;
+                        case InstanceTaskStarted e
+                        when e.kind() == TaskKind.RESTART && before.isLedBy(e.instance()) -> RESTART;
+                        default -> null;
+                    });
+        }
+
+        private static boolean isRequested(List<Evidence> evidence) {
+            return evidence.stream().anyMatch(Evidence.OrderedByOperator.class::isInstance);
+        }
+    }
+
+    private final Kind kind;
+    private final ClusterState before;
+    private final List<Step> steps = new ArrayList<>();
+    private final SortedMap<InstanceId, QuarantinedWal> quarantine = new TreeMap<>();
+    private Optional<Step> rejoin = Optional.empty();
+    private InstanceId primary;
+    private boolean open = true;
+
+    /** @param before the state before its first event, with a leader */
+    IncidentEvents(Kind kind, ClusterState before) {
+        this.kind = kind;
+        this.before = before;
+        primary = oldPrimary();
+    }
+
+    void add(Step step, ClusterState after) {
+        steps.add(step);
+        primary = after.leader().map(Leadership::instance).orElse(primary);
+        open = !isInterrupted() && !isSettled(after);
+    }
+
+    /** An aborted change leaves a higher epoch behind, in which the primary has yet to be confirmed. */
+    private boolean isSettled(ClusterState state) {
+        var restarts = kind == Kind.RESTART
+                && state.isLedBy(oldPrimary())
+                && state.instance(oldPrimary())
+                        .flatMap(InstanceState::task)
+                        .filter(task -> task.kind() == TaskKind.RESTART)
+                        .isPresent();
+        return !restarts
+                && state.change().isEmpty()
+                && state.suspicion().isEmpty()
+                && state.leader()
+                        .filter(leader ->
+                                leader.unfinished().isEmpty() && leader.epoch().equals(state.epoch()))
+                        .isPresent()
+                && !(last().event() instanceof FailoverAbandoned);
+    }
+
+    /** Whether the journal stops telling of it before its end. */
+    boolean isInterrupted() {
+        var event = last().event();
+        return event instanceof ClusterRemovalStarted
+                || event instanceof ClusterAdopted
+                || event instanceof ClusterRegistered;
+    }
+
+    void rejoined(Step step) {
+        rejoin = rejoin.or(() -> Optional.of(step));
+    }
+
+    void quarantined(InstanceId instance, QuarantinedWal wal) {
+        quarantine.put(instance, wal);
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    ClusterState before() {
+        return before;
+    }
+
+    Leadership leader() {
+        return before.leader().orElseThrow();
+    }
+
+    InstanceId oldPrimary() {
+        return leader().instance();
+    }
+
+    Optional<InstanceId> newPrimary() {
+        return Optional.of(primary).filter(id -> !id.equals(oldPrimary()));
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    Step first() {
+        return steps.getFirst();
+    }
+
+    Step last() {
+        return steps.getLast();
+    }
+
+    <E extends ClusterEvent> List<E> events(Class<E> type) {
+        return steps.stream()
+                .map(Step::event)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    /** The event with which the replaced primary streamed again. */
+    Optional<Step> rejoin() {
+        return rejoin;
+    }
+
+    SortedMap<InstanceId, QuarantinedWal> quarantine() {
+        return quarantine;
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    boolean contains(long sequence) {
+        return (first().sequence() <= sequence && sequence <= last().sequence())
+                || rejoin.filter(step -> step.sequence() == sequence).isPresent();
+    }
+
+    Instant startedAt() {
+        var first = first().event().at();
+        return outageStart().filter(first::isAfter).orElse(first);
+    }
+
+    Instant endOr(Instant now) {
+        return Collections.max(List.of(startedAt(), open ? now : last().event().at()));
+    }
+
+    Duration distanceTo(Instant time, Instant now) {
+        var end = endOr(now);
+        if (time.isAfter(end)) {
+            return Duration.between(end, time);
+        }
+        return time.isBefore(startedAt()) ? Duration.between(time, startedAt()) : Duration.ZERO;
+    }
+
+    /** The last moment at which writes were known to be possible; empty if they were never interrupted. */
+    Optional<Instant> outageStart() {
+        return steps.stream().flatMap(step -> stopsWrites(step).stream()).min(Comparator.naturalOrder());
+    }
+
+    private Optional<Instant> stopsWrites(Step step) {
+        return Optional.ofNullable(
+                switch (step.event()) {
+                    case LeaderSuspected e -> e.lastWellAt();
+                    case RevocationStarted e -> e.failedAt();
+                    case FailoverStarted e
+                    when e.restored().isPresent() || !e.from().equals(Optional.of(e.to())) -> e.failedAt();
+                    case SwitchoverPrepared e -> e.at();
+                    case SwitchoverLeaderStopped _
+                    when events(SwitchoverPrepared.class).isEmpty() ->
+                        first().event().at();
+                    case InstanceTaskStarted e when step.equals(first()) -> e.at();
+                    default -> null;
+                });
+    }
+}

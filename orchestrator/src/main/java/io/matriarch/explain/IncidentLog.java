@@ -1,0 +1,147 @@
+package io.matriarch.explain;
+
+import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.text.Amounts;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The incidents of one cluster, folded from its events. It can be fed more events later. Not thread-safe. */
+public final class IncidentLog {
+
+    private final List<IncidentEvents> incidents = new ArrayList<>();
+    private ClusterState state;
+    private long sequence;
+    private Optional<Instant> managedSince = Optional.empty();
+    private Optional<Instant> removedAt = Optional.empty();
+    private Optional<InstanceId> importedFrom = Optional.empty();
+    private int toImport;
+
+    public IncidentLog(ClusterName cluster) {
+        state = ClusterState.unknown(cluster);
+    }
+
+    /** The number of the last event that was added; 0 before the first. */
+    public long sequence() {
+        return sequence;
+    }
+
+    /** Adds the next event of the journal. */
+    public void add(EventLog.Entry entry) {
+        var event = entry.event();
+        sequence = entry.sequence();
+        var step = new Step(sequence, event, toImport > 0 ? importedFrom : Optional.empty(), entry.attribution());
+        toImport = Math.max(0, toImport - 1);
+        if (event instanceof AgentDecisionsImported imported) {
+            importedFrom = Optional.of(imported.decider());
+            toImport = imported.events();
+        }
+        var before = state;
+        state = state.evolve(event);
+        noteLifecycle(event);
+        if (open().isEmpty() && before.leader().isPresent()) {
+            IncidentEvents.Kind.begunBy(event, before)
+                    .ifPresent(kind -> incidents.add(new IncidentEvents(kind, before)));
+        }
+        open().ifPresent(incident -> incident.add(step, state));
+        if (event instanceof InstanceJoined joined) {
+            noteRejoin(step, joined);
+        }
+    }
+
+    private void noteLifecycle(ClusterEvent event) {
+        if (event instanceof ClusterRegistered) {
+            managedSince = Optional.empty();
+            removedAt = Optional.empty();
+        } else if (event instanceof ClusterRemovalStarted && removedAt.isEmpty()) {
+            removedAt = Optional.of(event.at());
+        } else if (managedSince.isEmpty() && state.leader().isPresent()) {
+            managedSince = Optional.of(event.at());
+        }
+    }
+
+    /** An instance may stay away during later incidents. Its WAL belongs to the one that ended its timeline. */
+    private void noteRejoin(Step step, InstanceJoined joined) {
+        var since = managedSince.orElse(Instant.MIN);
+        var replaced = incidents.reversed().stream()
+                .takeWhile(incident -> !incident.first().event().at().isBefore(since))
+                .filter(incident -> incident.newPrimary().isPresent())
+                .toList();
+        replaced.stream()
+                .filter(incident -> incident.oldPrimary().equals(joined.instance()))
+                .findFirst()
+                .ifPresent(incident -> incident.rejoined(step));
+        joined.quarantined()
+                .ifPresent(wal -> replaced.stream()
+                        .filter(incident -> incident.leader().timeline().compareTo(wal.timeline()) <= 0)
+                        .findFirst()
+                        .ifPresent(incident -> incident.quarantined(joined.instance(), wal)));
+    }
+
+    private Optional<IncidentEvents> open() {
+        return last().filter(IncidentEvents::isOpen);
+    }
+
+    private Optional<IncidentEvents> last() {
+        return incidents.isEmpty() ? Optional.empty() : Optional.of(incidents.getLast());
+    }
+
+    /** The incidents that overlap the period, oldest first. One that is in progress lasts until {@code now}. */
+    public List<Incident> between(Instant since, Instant until, Instant now) {
+        return incidents.stream()
+                .filter(incident -> !incident.endOr(now).isBefore(since)
+                        && !incident.startedAt().isAfter(until))
+                .map(incident -> IncidentSummary.of(incident, now))
+                .toList();
+    }
+
+    /** Availability in the part of that period in which the cluster had been bootstrapped and was not removed. */
+    public Sla sla(Instant since, Instant until, Instant now) {
+        var end = Collections.min(List.of(until, now, removedAt.orElse(now)));
+        var start = Collections.min(List.of(end, Collections.max(List.of(since, managedSince.orElse(end)))));
+        return Sla.of(state, start, end, start.isBefore(end) ? between(start, end, now) : List.of());
+    }
+
+    /** The last incident. */
+    public Explanation explainLast(Instant now, Optional<Overrides> whatIf) {
+        return explain(last(), List.of(), now, whatIf);
+    }
+
+    /** The incident to which that event belongs; empty if it belongs to none. */
+    public Optional<Explanation> explainEvent(long event, Instant now, Optional<Overrides> whatIf) {
+        return incidents.stream()
+                .filter(incident -> incident.contains(event))
+                .findFirst()
+                .map(incident -> explain(Optional.of(incident), List.of(), now, whatIf));
+    }
+
+    /** The incident that was in progress at {@code time}, or else the nearest. */
+    public Explanation explainAt(Instant time, Instant now, Optional<Overrides> whatIf) {
+        var nearest = incidents.stream().min(Comparator.comparing(incident -> incident.distanceTo(time, now)));
+        var notes = nearest.filter(incident -> incident.distanceTo(time, now).isPositive())
+                .map(incident ->
+                        "No incident was in progress at %s: the journal has no suspicion of the primary then, so there was no failover. This is the nearest, %s %s."
+                                .formatted(
+                                        time,
+                                        Amounts.duration(incident.distanceTo(time, now)),
+                                        time.isBefore(incident.startedAt()) ? "later" : "earlier"));
+        return explain(nearest, notes.stream().toList(), now, whatIf);
+    }
+
+    private Explanation explain(
+            Optional<IncidentEvents> incident, List<String> notes, Instant now, Optional<Overrides> whatIf) {
+        return incident.map(found -> IncidentDetails.of(found, notes, now, whatIf))
+                .orElseGet(() -> IncidentDetails.ofNone(state));
+    }
+}

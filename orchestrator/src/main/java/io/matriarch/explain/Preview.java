@@ -1,0 +1,57 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.ClusterDecider;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.LiveInputs;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What {@code switchover} or {@code failover} would do now.
+ *
+ * @param accepted false if the command would be refused; {@code decision} then has the code and the reason
+ * @param decision in quorum mode, the one that would follow once the reachable standbys have detached
+ */
+public record Preview(
+        String cluster, Optional<String> primary, boolean accepted, DecisionReport decision, List<String> warnings) {
+
+    /** Decides {@code command} as the actor of {@code view} would, and records nothing. */
+    public static Preview of(ClusterView view, ClusterCommand command, Instant now) {
+        var state = view.state();
+        var live = view.live().orElseGet(() -> LiveInputs.of(state, Observations.none(now), now, Optional.empty()));
+        var seen = RecordedObservations.restore(live.observed());
+        var decision = live.refusal()
+                .<Decision>map(Decision.Refused::new)
+                .orElseGet(() -> ClusterDecider.decide(state, command, seen, live.at(), PolicyRun.IDS));
+        var ruling = PolicyRun.of(decision);
+        if (ruling.action() == Ruling.Action.DETACH && decision instanceof Decision.Accepted accepted) {
+            ruling = new Forecast(state, live).afterDetaching(accepted.events(), live.at());
+        }
+        var primary = state.leader().map(Leadership::instance);
+        var warnings = new ArrayList<String>();
+        ruling.target().ifPresent(next -> {
+            var slots = RiskAssessment.lostSlots(seen, primary.orElseThrow(), next);
+            if (!slots.isEmpty()) {
+                warnings.add(RiskAssessment.slotsSentence(slots, next));
+            }
+            if (command instanceof ClusterCommand.Failover && state.suspicion().isEmpty()) {
+                warnings.add("%s is not suspected to have failed; `matriarch switchover` loses nothing"
+                        .formatted(primary.orElseThrow()));
+            }
+        });
+        return new Preview(
+                state.name().value(),
+                primary.map(InstanceId::value),
+                decision instanceof Decision.Accepted,
+                DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed())),
+                warnings);
+    }
+}

@@ -1,0 +1,84 @@
+package io.matriarch.explain;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.protocol.id.ClusterName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What would happen if the primary's host were lost now.
+ *
+ * @param level {@code ok}, {@code warning}, {@code critical}, or {@code unknown} while the cluster is not observed
+ * @param successor absent if there would be no automatic failover, or if that cannot be told now
+ * @param ties other eligible standbys with as much WAL as the successor
+ * @param lossBytes what the successor lacks now
+ * @param lossAtMostBytes absent where nothing bounds the loss
+ * @param findings the most severe first
+ * @param candidates left out in the list of all clusters
+ */
+@JsonNaming(SnakeCaseStrategy.class)
+public record Risk(
+        String cluster,
+        String level,
+        Optional<String> primary,
+        Optional<String> successor,
+        List<String> ties,
+        Optional<Double> outageSeconds,
+        Optional<Long> lossBytes,
+        Optional<Long> lossAtMostBytes,
+        Optional<Long> rtoSeconds,
+        Optional<Long> rpoBytes,
+        List<Finding> findings,
+        List<DecisionReport.Candidate> candidates) {
+
+    /** @param severity {@code critical} if it prevents an automatic failover or the writes after it, else {@code warning} */
+    public record Finding(String code, String severity, String message) {
+
+        static Finding critical(String code, String message) {
+            return new Finding(code, "critical", message);
+        }
+
+        static Finding warning(String code, String message) {
+            return new Finding(code, "warning", message);
+        }
+
+        boolean prevents() {
+            return severity.equals("critical");
+        }
+    }
+
+    /** Of a cluster about which nothing can be said now. */
+    public static Risk unknown(ClusterName cluster, String why) {
+        return new Risk(
+                cluster.value(),
+                "unknown",
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(Finding.warning("not-observed", why)),
+                List.of());
+    }
+
+    /** The same without the verdicts. */
+    public Risk withoutCandidates() {
+        return new Risk(
+                cluster,
+                level,
+                primary,
+                successor,
+                ties,
+                outageSeconds,
+                lossBytes,
+                lossAtMostBytes,
+                rtoSeconds,
+                rpoBytes,
+                findings,
+                List.of());
+    }
+}

@@ -1,0 +1,194 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LiveInputs;
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.Observed;
+import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Works out the {@link Risk} of a cluster from its actor's view. */
+public final class RiskAssessment {
+
+    /** Acquiring the leader key, the promotion and the first write, with no WAL left to replay. */
+    private static final Duration PROMOTION = Duration.ofMillis(300);
+
+    private final ClusterView view;
+    private final ClusterState state;
+    private final LiveInputs live;
+    private final Forecast forecast;
+    private final List<Risk.Finding> findings = new ArrayList<>();
+
+    private RiskAssessment(ClusterView view, LiveInputs live) {
+        this.view = view;
+        this.state = view.state();
+        this.live = live;
+        this.forecast = new Forecast(state, live);
+    }
+
+    public static Risk of(ClusterView view) {
+        var state = view.state();
+        if (state.lifecycle() != Lifecycle.MANAGED || state.leader().isEmpty()) {
+            return Risk.unknown(
+                    state.name(),
+                    state.lifecycle() == Lifecycle.MANAGED ? "it has no primary yet" : "it is being removed");
+        }
+        if (state.change().isPresent()) {
+            return Risk.unknown(state.name(), "a leader change is in progress");
+        }
+        return view.live()
+                .filter(live -> state.suspicion().isPresent()
+                        || live.observed()
+                                .node(state.leader().get().instance())
+                                .flatMap(Observed.Node::report)
+                                .isPresent())
+                .map(live -> new RiskAssessment(view, live).assess())
+                .orElseGet(() ->
+                        Risk.unknown(state.name(), "the primary's agent has not reported to this orchestrator yet"));
+    }
+
+    private Risk assess() {
+        var ruling = forecast.afterHostLoss();
+        var primary = state.leader().orElseThrow().instance();
+        findObstacles(ruling, primary);
+        var successor = ruling.target().filter(_ -> !state.isOutdated());
+        var outage = successor.map(this::outage);
+        successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
+        findings.addAll(BackupRisk.of(view, live.at()));
+        findings.sort(Comparator.comparing(finding -> !finding.prevents()));
+        var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));
+        return new Risk(
+                state.name().value(),
+                findings.isEmpty() ? "ok" : findings.getFirst().severity(),
+                Optional.of(primary.value()),
+                successor.map(InstanceId::value),
+                ties(ruling),
+                outage.map(Figures::seconds),
+                loss.map(PossibleLoss::knownBytes),
+                loss.flatMap(PossibleLoss::atMostBytes),
+                Optional.of(state.settings().rto().toSeconds()),
+                Optional.of(state.settings().rpoBytes()),
+                List.copyOf(findings),
+                DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed()))
+                        .candidates());
+    }
+
+    private void findObstacles(Ruling ruling, InstanceId primary) {
+        if (state.suspicion().isPresent()) {
+            findings.add(Risk.Finding.critical(
+                    "primary-suspected",
+                    "%s is suspected to have failed; see `matriarch explain %s`".formatted(primary, state.name())));
+        }
+        if (state.isOutdated()) {
+            findings.add(Risk.Finding.critical(
+                    "journal-outdated", "automatic failover is suspended until you run `matriarch apply`"));
+        }
+        if (ruling.target().isPresent()) {
+            return;
+        }
+        var etcd = live.observed().key().error();
+        if (state.instances().size() == 1) {
+            findings.add(Risk.Finding.warning("no-standby", "the cluster has no standby"));
+        } else if (state.paused()) {
+            findings.add(Risk.Finding.critical("paused", ruling.reason()));
+        } else if (etcd.isEmpty()) {
+            var code = ruling.code()
+                    .map(word -> word.equals("too-few-pledges") ? "no-quorum" : word)
+                    .orElse("no-candidate");
+            findings.add(Risk.Finding.critical(
+                    code,
+                    code.equals("lag-on-record")
+                            ? "%s has recorded in etcd that its standbys may lag by more than pg_rpo, so an automatic failover would be refused"
+                                    .formatted(primary)
+                            : ruling.reason()));
+        }
+        etcd.ifPresent(why -> findings.add(Risk.Finding.critical(
+                "etcd-unreachable", "etcd is unreachable, so no standby could acquire the leader key: " + why)));
+    }
+
+    private void findDrawbacks(Ruling ruling, InstanceId primary, InstanceId successor) {
+        var node = forecast.seen().node(successor);
+        node.report()
+                .filter(AgentReport::couldNotLead)
+                .flatMap(AgentReport::ailment)
+                .ifPresent(condition -> findings.add(
+                        condition == AgentReport.Ailment.OUT_OF_REACH_OF_ETCD
+                                ? Risk.Finding.critical(
+                                        "successor-without-etcd",
+                                        "%s would be chosen, but cannot reach etcd".formatted(successor))
+                                : Risk.Finding.warning(
+                                        "successor-behind",
+                                        "%s would be chosen, but its %s".formatted(successor, condition.words()))));
+        ruling.standbys()
+                .filter(set -> set.count(streaming(primary)) < set.acknowledgements())
+                .ifPresent(_ -> findings.add(Risk.Finding.warning(
+                        "writes-would-wait",
+                        "%s would have too few synchronous standbys: commits would wait until %s or another standby is back"
+                                .formatted(successor, primary))));
+        var slots = lostSlots(forecast.seen(), primary, successor);
+        if (!slots.isEmpty()) {
+            findings.add(Risk.Finding.warning("slots-not-ready", slotsSentence(slots, successor)));
+        }
+        if (outage(successor).compareTo(state.settings().rto()) > 0) {
+            findings.add(Risk.Finding.warning(
+                    "rto-at-risk",
+                    "%s has so much WAL to replay that the outage would exceed pg_rto".formatted(successor)));
+        }
+    }
+
+    static List<String> lostSlots(Observations seen, InstanceId primary, InstanceId successor) {
+        var ready = slots(seen, successor);
+        return slots(seen, primary).stream()
+                .filter(name -> !ready.contains(name))
+                .toList();
+    }
+
+    static String slotsSentence(List<String> slots, InstanceId successor) {
+        return "these replication slots are not ready on %s and would be lost: %s"
+                .formatted(successor, String.join(", ", slots));
+    }
+
+    private static List<String> slots(Observations seen, InstanceId instance) {
+        return seen.node(instance)
+                .postgres()
+                .map(server -> server.userSlots().ready())
+                .orElse(List.of());
+    }
+
+    private List<InstanceId> streaming(InstanceId primary) {
+        return state.instances().keySet().stream()
+                .filter(id -> !id.equals(primary))
+                .filter(id -> forecast.seen().node(id).isAttached()
+                        && forecast.seen().node(id).isRunningStandby())
+                .toList();
+    }
+
+    /** The successor goes on replaying while the old primary is being fenced; its backlog is counted in seconds of replay. */
+    private Duration outage(InstanceId successor) {
+        var replay = Duration.ofSeconds(forecast.seen().node(successor).backlog());
+        return Collections.max(List.of(forecast.untilFenced(), replay)).plus(PROMOTION);
+    }
+
+    private static List<String> ties(Ruling ruling) {
+        var lag = ruling.candidates().stream()
+                .filter(verdict -> verdict.verdict() == CandidateVerdict.Verdict.CHOSEN)
+                .findFirst()
+                .flatMap(CandidateVerdict::lagBytes);
+        return ruling.candidates().stream()
+                .filter(verdict -> verdict.verdict() == CandidateVerdict.Verdict.ELIGIBLE
+                        && lag.isPresent()
+                        && verdict.lagBytes().equals(lag))
+                .map(verdict -> verdict.instance().value())
+                .toList();
+    }
+}

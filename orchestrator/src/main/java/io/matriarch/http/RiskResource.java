@@ -1,0 +1,84 @@
+package io.matriarch.http;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.explain.Preview;
+import io.matriarch.explain.Risk;
+import io.matriarch.explain.RiskAssessment;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** What would happen now: after a failure of the primary, or after a command. Nothing is recorded. */
+final class RiskResource {
+
+    private final ClusterGateway gateway;
+    private final InstantSource clock;
+
+    RiskResource(ClusterGateway gateway, InstantSource clock) {
+        this.gateway = gateway;
+        this.clock = clock;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.get("/v1/risk", this::fleet).checkingScope(),
+                Route.get("/v1/clusters/{name}/risk", call -> answer(call.allowing(), RiskAssessment::of)),
+                Route.get(
+                        "/v1/clusters/{name}/preview/switchover",
+                        call -> preview(call.allowing("candidate"), new ClusterCommand.Switchover(candidate(call)))),
+                Route.get(
+                        "/v1/clusters/{name}/preview/failover",
+                        call -> preview(
+                                call.allowing("candidate", "force"),
+                                new ClusterCommand.Failover(candidate(call), call.flag("force")))));
+    }
+
+    /** One cluster that does not respond is no reason to hide the others. */
+    private CompletionStage<HttpResponse> fleet(Call call) {
+        call.allowing();
+        return gateway.each().thenCompose(views -> {
+            var risks = views.entrySet().stream()
+                    .filter(entry -> call.caller().mayAccess(entry.getKey()))
+                    .map(entry -> entry.getValue()
+                            .handle((view, failure) -> failure == null
+                                    ? view.map(RiskAssessment::of).map(Risk::withoutCandidates)
+                                    : Optional.of(
+                                            Risk.unknown(entry.getKey(), "its orchestrator did not respond in time")))
+                            .toCompletableFuture())
+                    .toList();
+            return CompletableFuture.allOf(risks.toArray(CompletableFuture[]::new))
+                    .thenApply(_ -> Answers.json(
+                            200,
+                            risks.stream().flatMap(risk -> risk.join().stream()).toList()));
+        });
+    }
+
+    private CompletionStage<HttpResponse> preview(Call call, ClusterCommand command) {
+        return answer(call, view -> Preview.of(view, command, clock.instant()));
+    }
+
+    private static Optional<InstanceId> candidate(Call call) {
+        return call.parameter("candidate").map(name -> {
+            try {
+                return InstanceId.parse(name);
+            } catch (IllegalArgumentException invalid) {
+                throw Call.invalidParameter(
+                        "candidate", name, "an instance name must be <cluster>-<seq>, such as pg-test-1");
+            }
+        });
+    }
+
+    private CompletionStage<HttpResponse> answer(Call call, Function<ClusterView, Object> question) {
+        var cluster = call.cluster();
+        return gateway.view(cluster)
+                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+                .thenApply(view -> Answers.json(200, question.apply(view)));
+    }
+}

@@ -1,0 +1,192 @@
+package io.matriarch.explain;
+
+import static io.matriarch.testing.Scene.aCluster;
+import static io.matriarch.testing.Scene.aQuorumCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LiveInputs;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.BackupSchedule;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.story.EventSentences;
+import io.matriarch.testing.Failures;
+import io.matriarch.testing.Scene;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class RiskTest {
+
+    private static ClusterView view(Scene scene) {
+        return view(scene, new TreeMap<>(), Optional.empty());
+    }
+
+    private static ClusterView view(
+            Scene scene, SortedMap<InstanceId, ArchiveReport> archives, Optional<Refusal> refusal) {
+        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), refusal);
+        return new ClusterView(scene.state(), 9, List.of(), archives, new TreeMap<>(), Optional.of(live));
+    }
+
+    private static Risk risk(Scene scene) {
+        return RiskAssessment.of(view(scene));
+    }
+
+    private static List<String> codes(Risk risk) {
+        return risk.findings().stream().map(Risk.Finding::code).toList();
+    }
+
+    @Test
+    void namesTheStandbyThatTheFailoverThenPromotes() {
+        var scene =
+                aCluster().primaryAt(1, "0/3020000").standbyAt(2, "0/3000000").standbyAt(3, "0/3008000");
+
+        var risk = risk(scene);
+
+        var failover = (FailoverStarted)
+                Failures.hostLost(scene, "0/3000000", "0/3008000").recorded().getLast();
+        assertThat(risk.successor())
+                .contains("pg-test-3")
+                .contains(failover.to().value());
+        assertThat(failover.possibleLoss())
+                .contains(new PossibleLoss(risk.lossBytes().orElseThrow(), risk.lossAtMostBytes()));
+        assertThat(risk.outageSeconds()).contains(10.3);
+        assertThat(risk.level()).isEqualTo("ok");
+    }
+
+    @Test
+    void inQuorumModeNothingIsLostAndNoLeaseIsWaitedFor() {
+        var risk = risk(aQuorumCluster());
+
+        assertThat(risk.successor()).contains("pg-test-2");
+        assertThat(risk.ties()).containsExactly("pg-test-3");
+        assertThat(risk.lossAtMostBytes()).contains(0L);
+        assertThat(risk.outageSeconds()).contains(1.55);
+        assertThat(risk.findings()).isEmpty();
+    }
+
+    @Test
+    void anOlderReportOfAStandbyIsNoLag() {
+        var risk = risk(aCluster().acknowledgedUpTo("0/9000000").primaryAt(1, "0/9000100"));
+
+        assertThat(risk.lossBytes()).contains(0x100L);
+        assertThat(risk.findings()).isEmpty();
+    }
+
+    @Test
+    void saysWhatWouldPreventAFailover() {
+        assertThat(codes(risk(aCluster().primaryAt(1, "0/9000000")))).containsExactly("no-candidate");
+        assertThat(codes(risk(aCluster().hostVanishes(2).hostVanishes(3)))).containsExactly("no-candidate");
+        assertThat(codes(risk(aCluster().paused()))).containsExactly("paused");
+        assertThat(codes(risk(aCluster().etcdFallsSilent()))).containsExactly("etcd-unreachable");
+        assertThat(codes(risk(aCluster().leaseRunsOutWithLagOf(1)))).containsExactly("lag-on-record");
+        assertThat(codes(risk(aCluster().outOfReachOfEtcd(2)))).containsExactly("successor-without-etcd");
+        var noQuorum = risk(aQuorumCluster().hostVanishes(3));
+        assertThat(codes(noQuorum)).containsExactly("no-quorum");
+        assertThat(noQuorum.level()).isEqualTo("critical");
+        assertThat(noQuorum.successor()).isEmpty();
+    }
+
+    @Test
+    void warnsThatTheLastStandbyCouldAcknowledgeNothingAsPrimary() {
+        var only = StandbySet.of(List.of(Scene.instance(2)));
+        var scene = aQuorumCluster()
+                .recorded(StandbyRecord.settled(new Epoch(1), only), 8)
+                .hostVanishes(3);
+
+        assertThat(codes(risk(scene))).containsExactly("writes-would-wait");
+    }
+
+    @Test
+    void warnsOfSlotsAndOfALongReplay() {
+        var slots = aCluster().withParameters(1, ParameterReport.NONE.with(SlotReport.of(List.of("debezium"))));
+        var backlog = aCluster().primaryAt(1, "1/0").standbyAt(2, "1/0").applied(2, "0/3000000");
+
+        assertThat(risk(slots).findings())
+                .singleElement()
+                .matches(finding -> finding.message().endsWith("would be lost: debezium"));
+        assertThat(codes(risk(backlog))).containsExactly("rto-at-risk");
+    }
+
+    @Test
+    void aBackupIsOldWhenTwoScheduledOnesHaveNotCompleted() {
+        var scene = aCluster();
+        var nightly = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.FULL)));
+        var settings = scene.state().settings();
+        var declared = settings.around().withBackups(Optional.of(BackupSpec.LOCAL.at(Optional.of(nightly))));
+        scene.happened(new ClusterReconfigured(settings.withPeriphery(declared), scene.now()));
+
+        assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).isEmpty();
+        assertThat(codes(withBackup(scene, "2025-12-29T01:30:00Z"))).containsExactly("backup-old");
+    }
+
+    private static Risk withBackup(Scene scene, String endedAt) {
+        var end = Instant.parse(endedAt);
+        var archives = new TreeMap<InstanceId, ArchiveReport>();
+        archives.put(
+                Scene.instance(1),
+                new ArchiveReport(
+                        List.of(new ArchiveReport.Backup("F", BackupType.FULL, end, end, 1, 1, Lsn.ZERO, Lsn.ZERO)),
+                        Optional.empty(),
+                        Optional.empty()));
+        return RiskAssessment.of(view(scene, archives, Optional.empty()));
+    }
+
+    @Test
+    void anOrchestratorThatHasHeardNothingDoesNotKnow() {
+        assertThat(risk(aCluster().anotherOrchestratorStarts()).level()).isEqualTo("unknown");
+    }
+
+    @Test
+    void aPreviewIsWhatTheCommandThenDecides() {
+        var scene = aCluster().primaryAt(1, "0/9000000").standbyAt(3, "0/3000100");
+        var forced = new ClusterCommand.Failover(Optional.empty(), true);
+
+        var refused = Preview.of(view(scene), new ClusterCommand.Failover(Optional.empty(), false), scene.now());
+        var accepted = Preview.of(view(scene), forced, scene.now());
+
+        assertThat(refused.accepted()).isFalse();
+        assertThat(refused.decision().reason()).contains("exceeds pg_rpo");
+        var started = (FailoverStarted) scene.commanded(forced).recorded().getLast();
+        assertThat(accepted.decision().target()).contains(started.to().value());
+        assertThat(accepted.decision().possibleLoss())
+                .isEqualTo(started.possibleLoss().map(EventSentences::words));
+    }
+
+    @Test
+    void aPreviewInQuorumModeNamesWhoWouldFollowTheDetaching() {
+        var scene = aQuorumCluster().standbyAt(3, "0/3000100");
+
+        assertThat(Preview.of(view(scene), new ClusterCommand.Failover(Optional.empty(), false), scene.now())
+                        .decision()
+                        .target())
+                .contains("pg-test-3");
+    }
+
+    @Test
+    void aPreviewIsRefusedWhileAgentsMayDecide() {
+        var scene = aCluster();
+        var view = view(
+                scene, new TreeMap<>(), Optional.of(new Refusal.NotReady(Scene.CLUSTER, "its agents may be deciding")));
+
+        assertThat(Preview.of(view, new ClusterCommand.Switchover(Optional.empty()), scene.now())
+                        .accepted())
+                .isFalse();
+    }
+}

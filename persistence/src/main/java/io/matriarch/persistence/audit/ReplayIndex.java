@@ -1,0 +1,85 @@
+package io.matriarch.persistence.audit;
+
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Replays that begin at a remembered state instead of the first event. The states are kept in memory and come from earlier replays, never
+ * from snapshots, so the first replay of a cluster reads its journal as far as it is asked. Calls block.
+ */
+public final class ReplayIndex {
+
+    private static final int USUAL_STRIDE = 1_000;
+
+    private final EventLog log;
+    private final int stride;
+    private final Map<ClusterName, List<Stretch>> stretches = new ConcurrentHashMap<>();
+
+    /** {@code stride} consecutive events: the earliest time among them, and the state after the last. */
+    private record Stretch(Instant earliest, EventLog.StateAt after) {}
+
+    public ReplayIndex(EventLog log) {
+        this(log, USUAL_STRIDE);
+    }
+
+    ReplayIndex(EventLog log, int stride) {
+        this.log = log;
+        this.stride = stride;
+    }
+
+    /** As {@link EventLog#at(ClusterName, long)}. */
+    public EventLog.StateAt at(ClusterName cluster, long sequence) {
+        var known = indexed(cluster, sequence);
+        var start = before(cluster, known, (int) Math.min(known.size(), sequence / stride));
+        return Replay.upTo(start, next(cluster, start).iterator(), sequence);
+    }
+
+    /** As {@link EventLog#at(ClusterName, Instant)}. */
+    public EventLog.StateAt at(ClusterName cluster, Instant time) {
+        var known = indexed(cluster, Long.MAX_VALUE);
+        for (var index = known.size(); index >= 0; index--) {
+            if (index == known.size() || !known.get(index).earliest().isAfter(time)) {
+                var start = before(cluster, known, index);
+                var then = Replay.asOf(start, next(cluster, start).iterator(), time);
+                if (then.sequence() > start.sequence()) {
+                    return then;
+                }
+            }
+        }
+        return Replay.nothing(cluster);
+    }
+
+    /** The whole stretches up to that event, or more. */
+    private List<Stretch> indexed(ClusterName cluster, long sequence) {
+        var known = new ArrayList<>(stretches.getOrDefault(cluster, List.of()));
+        while (known.size() < sequence / stride) {
+            var start = before(cluster, known, known.size());
+            var entries = next(cluster, start);
+            if (entries.size() < stride) {
+                break;
+            }
+            var earliest = entries.stream()
+                    .map(entry -> entry.event().at())
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+            known.add(new Stretch(earliest, Replay.upTo(start, entries.iterator(), Long.MAX_VALUE)));
+        }
+        if (!known.isEmpty()) {
+            stretches.merge(cluster, known, (one, other) -> one.size() > other.size() ? one : other);
+        }
+        return known;
+    }
+
+    private static EventLog.StateAt before(ClusterName cluster, List<Stretch> known, int index) {
+        return index == 0 ? Replay.nothing(cluster) : known.get(index - 1).after();
+    }
+
+    private List<EventLog.Entry> next(ClusterName cluster, EventLog.StateAt start) {
+        return log.read(cluster, start.sequence() + 1, stride);
+    }
+}

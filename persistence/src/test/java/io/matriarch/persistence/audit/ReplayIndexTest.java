@@ -1,0 +1,81 @@
+package io.matriarch.persistence.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.persistence.audit.EventLog.StateAt;
+import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
+import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ReplayIndexTest {
+
+    private static final ClusterName CLUSTER = new ClusterName("pg-test");
+    private static final int STRIDE = 4;
+
+    private final List<EventLog.Entry> journal = new ArrayList<>();
+    private int eventsRead;
+
+    private final EventLog log = new EventLog() {
+        @Override
+        public SortedSet<ClusterName> clusters() {
+            return new TreeSet<>(List.of(CLUSTER));
+        }
+
+        @Override
+        public List<Entry> read(ClusterName cluster, long fromSequence, int limit) {
+            var page = journal.stream().skip(fromSequence - 1).limit(limit).toList();
+            eventsRead += page.size();
+            return page;
+        }
+
+        @Override
+        public StateAt at(ClusterName cluster, long sequence) {
+            return Replay.upTo(cluster, journal.iterator(), sequence);
+        }
+
+        @Override
+        public StateAt at(ClusterName cluster, Instant time) {
+            return Replay.asOf(cluster, journal.iterator(), time);
+        }
+    };
+
+    private final ReplayIndex index = new ReplayIndex(log, STRIDE);
+
+    private void append(int second) {
+        var at = Instant.EPOCH.plusSeconds(second);
+        journal.add(new EventLog.Entry(
+                journal.size() + 1, journal.size() % 3 == 0 ? new ClusterPaused(at) : new ClusterResumed(at)));
+    }
+
+    @Test
+    void agreesWithAFullReplayOfAGrowingJournalWhoseClocksDiffer() {
+        var random = new Random(1);
+        for (var count = 0; count < 40; count++) {
+            for (var point = 0; point < 55; point++) {
+                var time = Instant.EPOCH.plusSeconds(point);
+                assertThat(index.at(CLUSTER, point)).isEqualTo(log.at(CLUSTER, point));
+                assertThat(index.at(CLUSTER, time)).isEqualTo(log.at(CLUSTER, time));
+            }
+            append(1 + count + random.nextInt(10));
+        }
+    }
+
+    @Test
+    void readsAFewEventsOnceTheJournalIsIndexed() {
+        IntStream.range(0, 401).forEach(this::append);
+        index.at(CLUSTER, Long.MAX_VALUE);
+        eventsRead = 0;
+
+        assertThat(index.at(CLUSTER, Instant.EPOCH.plusSeconds(200)).sequence()).isEqualTo(201);
+        assertThat(eventsRead).isLessThanOrEqualTo(3 * STRIDE);
+    }
+}
