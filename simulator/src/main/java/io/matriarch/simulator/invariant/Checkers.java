@@ -31,6 +31,7 @@ public final class Checkers implements History.Listener {
     private final OutageWithinRto outages;
     private final LossWithinRpo losses;
     private final SlowIsNotDead stalls;
+    private final DecisionsAreReproducible decisions;
     private Checker[] all;
     private final Checker[] ofWrites;
     private final Checker[] ofLocalWrites;
@@ -53,6 +54,7 @@ public final class Checkers implements History.Listener {
         outages = new OutageWithinRto(scene.troubles(), verdicts, bounds, usual);
         losses = new LossWithinRpo(scene, windows, revocations, verdicts, rpo);
         stalls = new SlowIsNotDead(scene, verdicts);
+        decisions = new DecisionsAreReproducible(verdicts);
         var fromOutside = Stream.of(
                 new NoWriteOnAnOldTimeline(scene, windows, verdicts, rpo),
                 outages,
@@ -148,7 +150,8 @@ public final class Checkers implements History.Listener {
                 new PledgedTakeNothing(scene, disks, rpo, verdicts),
                 new KeyBeforePromotion(scene, windows, vouches, verdicts),
                 new DataIsNeverDeletedUnreplaced(scene, verdicts),
-                new NothingBreaks(verdicts));
+                new NothingBreaks(verdicts),
+                decisions);
     }
 
     /**
@@ -181,6 +184,11 @@ public final class Checkers implements History.Listener {
     /** The trial has stalls and no failure: every change of primary and every killed process is a violation. Call it before the trial begins. */
     public void allowNoFailover() {
         stalls.enable();
+    }
+
+    /** The events come from the product, so each decision has to record its inputs. Call it before the trial begins. */
+    public void requireRecordedInputs() {
+        decisions.requireInputs();
     }
 
     /** What was counted after {@link #allowNoFailover}; empty without that call. */

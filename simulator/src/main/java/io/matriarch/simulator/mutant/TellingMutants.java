@@ -40,7 +40,18 @@ final class TellingMutants {
                         callYields(
                                 "cluster.ClusterReactions#onAssessment",
                                 "failover.Assessment$Refuse#candidates",
-                                NO_ONE)));
+                                NO_ONE)),
+                new Mutant(
+                        "inputs-incomplete",
+                        Family.PROTOCOL,
+                        "the recorded inputs of a decision omit how far each instance's WAL goes",
+                        List.of(callYields(
+                                "failover.RecordedObservations#report",
+                                "protocol.agent.PostgresReport#position",
+                                EMPTY)),
+                        drawn("postmaster-killed"),
+                        Invariant.REPLAY_IS_LIVE_STATE,
+                        MOST_SEEDS));
     }
 
     private static Mutant mutant(String name, String wrong, Exposure exposure, Mutation mutation) {

@@ -101,6 +101,7 @@ public final class Trial implements TrialRunner {
             checkers = plan.agentsDecide()
                     ? Checkers.whereAgentsDecide(settings.bounds(), disks, violations::add)
                     : Checkers.all(settings.bounds(), disks, usual, violations::add);
+            checkers.requireRecordedInputs();
             if (settings.isOnlyBusy(plan)) {
                 checkers.allowNoFailover();
             }
