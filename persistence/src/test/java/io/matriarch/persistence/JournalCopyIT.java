@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.audit.JdbcAuditLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
@@ -14,6 +15,10 @@ import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.persistence.token.JdbcTokenStore;
+import io.matriarch.persistence.token.StoredToken;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
@@ -27,6 +32,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -58,6 +64,11 @@ class JournalCopyIT {
             var cluster = running.cluster(CLUSTER);
             running.record(cluster, SampleEvents.story());
             secrets(running.database).put(CLUSTER, "postgres", PASSWORD);
+            var token =
+                    new StoredToken(Caller.CONFIGURED, "hash", Instant.EPOCH, "root", Instant.EPOCH, Optional.empty());
+            new JdbcTokenStore(running.database.dataSource())
+                    .create(token, new Attribution("root", Optional.empty(), Optional.empty()));
+            new JdbcAuditLog(running.database.dataSource()).export(true);
             state = running.state(cluster);
             backup.write(
                     out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);

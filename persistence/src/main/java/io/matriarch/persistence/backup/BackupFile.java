@@ -3,18 +3,9 @@ package io.matriarch.persistence.backup;
 import io.matriarch.persistence.journal.JournalException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -45,58 +36,19 @@ public record BackupFile(Path path) {
 
     /** As {@link #write}. */
     public Contents create(Source source, boolean overwrite, Progress progress) {
-        if (Files.isDirectory(path)) {
-            throw failure("is a directory; expected the name of a file");
-        }
-        if (!overwrite && Files.exists(path)) {
-            throw failure("the file exists; choose another name or pass --overwrite");
-        }
-        var directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
-        try {
-            var part = Files.createTempFile(
-                    directory,
-                    ".journal-",
-                    ".part",
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            part.toFile().deleteOnExit();
-            try {
-                try (var channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                    source.writeTo(Channels.newOutputStream(channel));
-                    channel.force(true);
-                }
-                var census = census(part, progress);
-                publish(part, directory, overwrite);
-                return new Contents(census.rowsByTable(), census.keyId());
-            } finally {
-                Files.deleteIfExists(part);
-            }
-        } catch (NoSuchFileException missing) {
-            throw failure("the directory %s does not exist".formatted(directory));
-        } catch (IOException failed) {
-            throw failure("no backup was written: " + reason(failed));
-        }
-    }
-
-    private void publish(Path part, Path directory, boolean overwrite) throws IOException {
-        if (overwrite) {
-            Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
-        } else {
-            Files.move(part, path);
-        }
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        var census = file().write(source, overwrite, part -> census(part, progress));
+        return new Contents(census.rowsByTable(), census.keyId());
     }
 
     /** Checks the whole file. */
     Census census(Progress progress) {
         if (!Files.isRegularFile(path)) {
-            throw failure("not found, or not a regular file");
+            throw file().failure("not found, or not a regular file");
         }
         try {
             return census(path, progress);
         } catch (IOException failed) {
-            throw failure(reason(failed));
+            throw file().failure(PrivateFile.reason(failed));
         }
     }
 
@@ -111,15 +63,7 @@ public record BackupFile(Path path) {
         return census;
     }
 
-    private static String reason(IOException failed) {
-        return switch (failed) {
-            case AccessDeniedException _ -> "permission denied";
-            case FileAlreadyExistsException _ -> "the file exists";
-            default -> Objects.requireNonNullElse(failed.getMessage(), failed.toString());
-        };
-    }
-
-    private JournalException failure(String rule) {
-        return new JournalException(path + ": " + rule);
+    private PrivateFile file() {
+        return new PrivateFile(path, "backup");
     }
 }

@@ -120,8 +120,8 @@ public final class JournalCopy {
         }
     }
 
-    /** Opening would create an empty journal. */
-    private static JournalDatabase openExisting(JournalConfig journal) {
+    /** Opens it, unless that would create an empty H2 journal. */
+    public static JournalDatabase openExisting(JournalConfig journal) {
         h2File(journal).filter(Files::notExists).ifPresent(missing -> {
             throw new JournalException("there is no journal at %s; check matriarch.journal.url".formatted(missing));
         });

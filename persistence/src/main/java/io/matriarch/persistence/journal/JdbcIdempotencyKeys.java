@@ -1,7 +1,6 @@
 package io.matriarch.persistence.journal;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
@@ -42,8 +41,9 @@ public final class JdbcIdempotencyKeys implements IdempotencyKeys {
                     return earlier.get();
                 }
                 try {
-                    update(connection, DELETE_OLD, oldest, MOST - 1);
-                    update(connection, INSERT, attempt.key(), attempt.fingerprint(), attempt.id(), now.toEpochMilli());
+                    Statements.update(connection, DELETE_OLD, oldest, MOST - 1);
+                    Statements.update(
+                            connection, INSERT, attempt.key(), attempt.fingerprint(), attempt.id(), now.toEpochMilli());
                     return new Claim(attempt, Optional.empty());
                 } catch (SQLException failed) {
                     if (!Transactions.isUniqueViolation(failed)) {
@@ -59,7 +59,7 @@ public final class JdbcIdempotencyKeys implements IdempotencyKeys {
     public void complete(Attempt attempt, Response response) {
         transactions.run(
                 "record the response of a request",
-                connection -> update(
+                connection -> Statements.update(
                         connection,
                         COMPLETE,
                         response.status(),
@@ -72,12 +72,13 @@ public final class JdbcIdempotencyKeys implements IdempotencyKeys {
     @Override
     public void release(Attempt attempt) {
         transactions.run(
-                "release the idempotency key", connection -> update(connection, RELEASE, attempt.key(), attempt.id()));
+                "release the idempotency key",
+                connection -> Statements.update(connection, RELEASE, attempt.key(), attempt.id()));
     }
 
     private static Optional<Claim> read(Connection connection, String key, long oldest) throws SQLException {
         try (var statement = connection.prepareStatement(READ)) {
-            bind(statement, key, oldest);
+            Statements.bind(statement, key, oldest);
             try (var row = statement.executeQuery()) {
                 if (!row.next()) {
                     return Optional.empty();
@@ -90,19 +91,6 @@ public final class JdbcIdempotencyKeys implements IdempotencyKeys {
                                 ? Optional.empty()
                                 : Optional.of(new Response(status, row.getString(4), row.getBytes(5)))));
             }
-        }
-    }
-
-    private static int update(Connection connection, String sql, Object... parameters) throws SQLException {
-        try (var statement = connection.prepareStatement(sql)) {
-            bind(statement, parameters);
-            return statement.executeUpdate();
-        }
-    }
-
-    private static void bind(PreparedStatement statement, Object... parameters) throws SQLException {
-        for (var i = 0; i < parameters.length; i++) {
-            statement.setObject(i + 1, parameters[i]);
         }
     }
 }

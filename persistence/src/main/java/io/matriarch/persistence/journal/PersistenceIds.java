@@ -12,6 +12,9 @@ public final class PersistenceIds {
     /** What the persistence ids of clusters begin with, and those of nothing else. */
     public static final String CLUSTER_PREFIX = CLUSTER_ENTITY + "|";
 
+    /** What the events of an API token begin with. */
+    public static final String TOKEN_PREFIX = "token|";
+
     private PersistenceIds() {}
 
     /** The persistence id of a cluster's actor. */

@@ -43,6 +43,22 @@ public final class Transactions {
         }
     }
 
+    /** The same for work that competes for a key: after a unique violation it is rolled back and begins again, {@code tries} times in all. */
+    public <T> T runRepeatedly(String what, int tries, Work<T> work) {
+        return run(what, connection -> {
+            for (var tried = 1; ; tried++) {
+                try {
+                    return work.on(connection);
+                } catch (SQLException failed) {
+                    if (!isUniqueViolation(failed) || tried == tries) {
+                        throw failed;
+                    }
+                    connection.rollback();
+                }
+            }
+        });
+    }
+
     /** Whether {@code failed} means that a row of that key is there already. */
     public static boolean isUniqueViolation(SQLException failed) {
         return UNIQUE_VIOLATION.equals(failed.getSQLState());
