@@ -1,5 +1,6 @@
 package io.matriarch.access;
 
+import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.agent.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -10,6 +11,11 @@ import java.util.regex.Pattern;
 
 /** The text of the tokens that Matriarch generates: a prefix that secret scanners can search for, and 256 random bits in hex. */
 public final class TokenText {
+
+    /** For the names of tokens. */
+    public static final String NAME_RULE =
+            "a token name must be 1 to 63 letters, digits and . _ @ -, start with a letter or digit,"
+                    + " and be neither anonymous, config-token nor a token";
 
     private static final String PREFIX = "mtr_";
     private static final int RANDOM_BYTES = 32;
@@ -31,6 +37,14 @@ public final class TokenText {
 
     public static boolean isWellFormed(String text) {
         return WHOLE.matcher(text).matches();
+    }
+
+    /** Names are shown everywhere, so none may be a token, or pass for a caller that has no named token. */
+    public static boolean isName(String text) {
+        return text.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}")
+                && !PART.matcher(text).find()
+                && !text.equalsIgnoreCase(Caller.ANONYMOUS.name())
+                && !text.equalsIgnoreCase(Caller.CONFIGURED.name());
     }
 
     /** SHA-256 in hex. Random tokens of this length need neither a salt nor a slow hash. */

@@ -26,12 +26,16 @@ import java.util.SortedMap;
  *
  * @param captures the path's variables by name
  * @param body whole, and no larger than the route allows
- * @param caller has the role that the route requires
+ * @param login whose caller has the role that the route requires
  */
-record Call(HttpRequest request, SortedMap<String, String> captures, ByteString body, Caller caller) {
+record Call(HttpRequest request, SortedMap<String, String> captures, ByteString body, Login login) {
 
     /** The query parameter that every request but a GET may have. */
     private static final String REASON = "reason";
+
+    Caller caller() {
+        return login.caller();
+    }
 
     /**
      * What the journal records about this call.
@@ -46,7 +50,7 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
                 throw invalidParameter(REASON, Shown.of(text), String.valueOf(invalid.getMessage()));
             }
         });
-        return new Attribution(caller.name(), address(request), reason);
+        return new Attribution(caller().name(), address(request), reason);
     }
 
     /** The peer of the connection. Headers such as {@code X-Forwarded-For} are the client's word, and are not used. */

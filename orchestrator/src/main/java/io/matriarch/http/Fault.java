@@ -18,10 +18,15 @@ record Fault(int status, String code, String title) {
     static final Fault INVALID_NAME = new Fault(400, "invalid-name", "Invalid name");
     static final Fault INVALID_PARAMETER = new Fault(400, "invalid-parameter", "Invalid query parameter or header");
     static final Fault UNAUTHORIZED = new Fault(401, "unauthorized", "Authentication required");
+    static final Fault TOKEN_EXPIRED = new Fault(401, "token-expired", "The token has expired");
+    static final Fault TOKEN_REVOKED = new Fault(401, "token-revoked", "The token was revoked");
     static final Fault FOREIGN_ORIGIN = new Fault(403, "foreign-origin", "Cross-origin request rejected");
     static final Fault FORBIDDEN = new Fault(403, "forbidden", "The token does not allow this request");
     static final Fault NO_SUCH_RESOURCE = new Fault(404, "no-such-resource", "Resource not found");
     static final Fault NO_SUCH_CLUSTER = new Fault(404, "no-such-cluster", "Cluster not found");
+    static final Fault NO_SUCH_TOKEN = new Fault(404, "no-such-token", "Token not found");
+    static final Fault TOKEN_EXISTS = new Fault(409, "token-exists", "An active token has this name");
+    static final Fault TOO_MANY_TOKENS = new Fault(409, "too-many-tokens", "Too many active tokens");
     static final Fault METHOD_NOT_ALLOWED = new Fault(405, "method-not-allowed", "Method not allowed");
     static final Fault PRECONDITION_FAILED = new Fault(412, "precondition-failed", "The cluster state has changed");
     static final Fault TOO_LARGE = new Fault(413, "too-large", "Request too large");
@@ -33,6 +38,8 @@ record Fault(int status, String code, String title) {
     static final Fault APPLY_REFUSED = new Fault(409, "apply-refused", "A cluster refused the inventory");
     static final Fault KEY_REUSED =
             new Fault(422, "idempotency-key-reused", "The idempotency key was used for another request");
+    static final Fault TOO_MANY = new Fault(429, "limit-reached", "A limit of the server is reached");
+    static final Fault TOO_MANY_LOGINS = new Fault(429, "too-many-failed-logins", "Too many failed logins");
     static final Fault INTERNAL = new Fault(500, "internal", "Internal server error");
     static final Fault NOT_READY =
             new Fault(503, "server-not-ready", "Matriarch is starting or cannot reach its journal");

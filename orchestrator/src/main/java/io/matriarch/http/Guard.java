@@ -1,13 +1,22 @@
 package io.matriarch.http;
 
+import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
+import io.matriarch.access.TokenText;
+import io.matriarch.access.TokenVerifier;
+import io.matriarch.access.TokenVerifier.Lookup;
+import io.matriarch.access.TokenVerifier.Use;
 import io.matriarch.http.wire.Shown;
-import io.matriarch.protocol.access.Caller;
+import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.agent.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * Who may ask at all.
@@ -20,20 +29,39 @@ final class Guard {
     private static final String SCHEME = "bearer ";
 
     private final HttpSettings settings;
+    private final TokenVerifier tokens;
+    private final InstantSource clock;
+    private final Executor blocking;
 
-    Guard(HttpSettings settings) {
+    Guard(HttpSettings settings, TokenVerifier tokens, InstantSource clock, Executor blocking) {
         this.settings = settings;
+        this.tokens = tokens;
+        this.clock = clock;
+        this.blocking = blocking;
     }
 
     /**
-     * Lets the request pass.
+     * Who has sent the request. Fails with a {@link Rejection} when it may not pass. The configured token needs no journal.
      *
-     * @throws Rejection when it may not
+     * @param open whether its route requires no token; then none is looked at
      */
-    Caller admit(HttpRequest request, boolean open) {
+    CompletionStage<Login> admit(HttpRequest request, boolean open) {
+        return CompletableFuture.completedStage(request).thenCompose(_ -> {
+            requireOwnSite(request);
+            return open ? CompletableFuture.completedStage(Login.ANONYMOUS) : login(request);
+        });
+    }
+
+    /** Fails with a {@link Rejection} once the token of a running stream is not valid. */
+    CompletionStage<Login> recheck(Login login) {
+        return login.token()
+                .map(token -> named(token.hash(), Use.STREAM))
+                .orElseGet(() -> CompletableFuture.completedStage(login));
+    }
+
+    private void requireOwnSite(HttpRequest request) {
         var host = request.getUri().getHost().address();
-        var token = settings.token();
-        if (token.isEmpty() && !isOurs(host)) {
+        if (settings.token().isEmpty() && !isOurs(host)) {
             throw new Rejection(
                     Fault.MISDIRECTED,
                     "Host header '%s' is not a loopback name of this server".formatted(Shown.of(host)));
@@ -41,10 +69,48 @@ final class Guard {
         if (isOfAnotherSite(request)) {
             throw new Rejection(Fault.FOREIGN_ORIGIN, "cross-origin requests from web pages are not allowed");
         }
-        if (token.isPresent() && !open && !shows(request, token.get())) {
-            throw new Rejection(Fault.UNAUTHORIZED, "send the token as Authorization: Bearer");
+    }
+
+    /** A named token has its own name and role also where no token is required, and is denied there too when it is not valid. */
+    private CompletionStage<Login> login(HttpRequest request) {
+        var given = bearer(request);
+        if (settings.token().filter(token -> isEqual(given, token)).isPresent()) {
+            return CompletableFuture.completedStage(Login.CONFIGURED);
         }
-        return token.isPresent() && !open ? Caller.CONFIGURED : Caller.ANONYMOUS;
+        if (TokenText.isWellFormed(given)) {
+            return named(TokenText.hash(given), request.method().equals(HttpMethods.GET) ? Use.READ : Use.CHANGE);
+        }
+        if (settings.token().isEmpty() && !TokenText.hasPrefix(given)) {
+            return CompletableFuture.completedStage(Login.ANONYMOUS);
+        }
+        throw given.isEmpty()
+                ? new Rejection(Fault.UNAUTHORIZED, "send the token as Authorization: Bearer")
+                : unknownToken();
+    }
+
+    private CompletionStage<Login> named(String hash, Use use) {
+        return CompletableFuture.supplyAsync(
+                () -> switch (tokens.find(hash, use)) {
+                    case Lookup.Found(var token) -> active(token);
+                    case Lookup.NoSuchToken _ -> throw unknownToken();
+                    case Lookup.Unavailable _ ->
+                        throw new Rejection(Fault.NOT_READY, "the token cannot be checked: the journal is unreachable");
+                },
+                blocking);
+    }
+
+    private Login active(StoredToken token) {
+        return switch (token.state(clock.instant())) {
+            case ACTIVE -> new Login(token.caller(), Optional.of(token));
+            case EXPIRED ->
+                throw new Rejection(
+                        Fault.TOKEN_EXPIRED, "token %s expired at %s".formatted(token.name(), token.expires()));
+            case REVOKED -> throw new Rejection(Fault.TOKEN_REVOKED, "token %s was revoked".formatted(token.name()));
+        };
+    }
+
+    private static Rejection unknownToken() {
+        return new Rejection(Fault.UNAUTHORIZED, "the token is unknown");
     }
 
     private boolean isOurs(String host) {
@@ -66,11 +132,15 @@ final class Guard {
         return uri.getHost().address() + ":" + uri.port();
     }
 
-    private static boolean shows(HttpRequest request, Secret token) {
-        var given = value(request, "Authorization")
+    /** Empty when there is none. */
+    private static String bearer(HttpRequest request) {
+        return value(request, "Authorization")
                 .filter(header -> header.toLowerCase(Locale.ROOT).startsWith(SCHEME))
                 .map(header -> header.substring(SCHEME.length()).strip())
                 .orElse("");
+    }
+
+    private static boolean isEqual(String given, Secret token) {
         return MessageDigest.isEqual(
                 given.getBytes(StandardCharsets.UTF_8), token.value().getBytes(StandardCharsets.UTF_8));
     }

@@ -1,21 +1,22 @@
 package io.matriarch.http;
 
 import akka.actor.typed.ActorSystem;
-import akka.http.javadsl.Http;
-import akka.http.javadsl.ServerBinding;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
+import akka.stream.javadsl.Tcp.ServerBinding;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.access.TokenVerifier;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
+import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -30,6 +31,7 @@ public final class HttpApi implements AutoCloseable {
 
     private final List<Route> routes;
     private final Router router;
+    private final Connections connections;
     private final Metrics metrics;
     private final ExecutorService blocking;
 
@@ -38,13 +40,21 @@ public final class HttpApi implements AutoCloseable {
                 Thread.ofVirtual().name("http-blocking-", 0).factory());
         var journal = new Journal(ports.log(), blocking);
         this.metrics = new Metrics(ports.gateway(), ports.log(), blocking);
-        this.routes = routes(ports, journal, metrics, new JournalResource(backup, blocking));
+        var access = ports.access();
+        this.routes = routes(ports, journal, metrics, new JournalResource(backup, access.audit(), blocking));
+        routes.addAll(new TokenResource(access.tokens(), ports.clock(), SecureChance.system(), blocking)
+                .routes(this::routes, settings.token().isPresent()));
         this.router = new Router(
                 routes,
-                new Guard(settings),
+                new Guard(
+                        settings,
+                        new TokenVerifier(access.tokens(), Ticker.system(), blocking),
+                        ports.clock(),
+                        blocking),
                 new IdempotentAnswers(ports.keys(), ports.clock(), new RandomIds(), Pause.real(), blocking),
                 ports.ready(),
                 Materializer.createMaterializer(system));
+        this.connections = new Connections(system, serverSettings(system), router::handle);
     }
 
     private static List<Route> routes(HttpPorts ports, Journal journal, Metrics metrics, JournalResource backups) {
@@ -82,10 +92,8 @@ public final class HttpApi implements AutoCloseable {
     public static CompletionStage<Running> start(
             ActorSystem<?> system, HttpSettings settings, BackupFile.Source backup, HttpPorts ports) {
         var api = new HttpApi(system, settings, backup, ports);
-        return Http.get(system)
-                .newServerAt(settings.host(), settings.port())
-                .withSettings(serverSettings(system))
-                .bind(api::handle)
+        return api.connections
+                .bind(settings.host(), settings.port(), Optional.empty())
                 .thenApply(binding -> new Running(binding, api, system))
                 .whenComplete((running, failure) -> {
                     if (failure != null) {
@@ -99,18 +107,12 @@ public final class HttpApi implements AutoCloseable {
         return routes;
     }
 
-    private CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return router.handle(request);
-    }
-
     private static ServerSettings serverSettings(ActorSystem<?> system) {
         var ours = ConfigFactory.parseString("""
                 akka.http.server {
                   server-header = "matriarch"
                   transparent-head-requests = on
                   request-timeout = 120s
-                  # Longer than a request may take. Heartbeats keep streams of events from looking idle.
-                  idle-timeout = 125s
                   remote-address-attribute = on
                   parsing {
                     # Room for the longest reason, percent-encoded.
@@ -127,6 +129,7 @@ public final class HttpApi implements AutoCloseable {
 
     @Override
     public void close() {
+        connections.closeAll();
         metrics.close();
         blocking.shutdown();
     }
@@ -158,13 +161,10 @@ public final class HttpApi implements AutoCloseable {
                 api.close();
                 return CompletableFuture.completedStage(null);
             }
-            return binding.unbind()
-                    .thenCompose(_ -> drained())
-                    .thenCompose(_ -> binding.terminate(LAST_ANSWERS))
-                    .thenAccept(terminated -> api.close());
+            return binding.unbind().thenCompose(_ -> drained()).thenRun(api::close);
         }
 
-        /** Akka closes a connection whose response is made but not yet written, so a moment is left for that. */
+        /** A moment is left for the responses that are made but not yet written. */
         private CompletionStage<Void> drained() {
             var idle = api.router.whenIdle();
             return idle.toCompletableFuture().isDone()

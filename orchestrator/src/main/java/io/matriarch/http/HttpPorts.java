@@ -23,7 +23,21 @@ public record HttpPorts(
         EtcdChoice etcd,
         BooleanSupplier ready,
         InstantSource clock,
-        IdempotencyKeys keys) {
+        IdempotencyKeys keys,
+        AccessPorts access) {
+
+    /** With named tokens in memory, and no audit log. */
+    public HttpPorts(
+            ClusterGateway gateway,
+            EventLog log,
+            EventFeed feed,
+            SecretStore secrets,
+            EtcdChoice etcd,
+            BooleanSupplier ready,
+            InstantSource clock,
+            IdempotencyKeys keys) {
+        this(gateway, log, feed, secrets, etcd, ready, clock, keys, AccessPorts.inMemory());
+    }
 
     /** With idempotency keys in memory. */
     public HttpPorts(

@@ -3,6 +3,7 @@ package io.matriarch.http;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.access.TokenText;
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.journal.IdempotencyKeys.Attempt;
 import io.matriarch.persistence.journal.IdempotencyKeys.Claim;
@@ -67,8 +68,8 @@ final class IdempotentAnswers {
         if (given.isEmpty()) {
             return work.get();
         }
-        var attempt =
-                new Attempt(checked(given.get()), fingerprint(call), ids.next().value());
+        var attempt = new Attempt(
+                keyOf(call, checked(given.get())), fingerprint(call), ids.next().value());
         return CompletableFuture.supplyAsync(() -> earlierResponse(attempt), blocking)
                 .thenCompose(earlier -> earlier.map(IdempotentAnswers::replay)
                         .orElseGet(() -> work.get().thenApplyAsync(response -> keep(attempt, response), blocking)));
@@ -158,6 +159,15 @@ final class IdempotentAnswers {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    /** Each named token has keys of its own. A key as sent has no space, so it cannot name those of another caller. */
+    private static String keyOf(Call call, String key) {
+        if (call.login().token().isEmpty()) {
+            return key;
+        }
+        var token = call.login().token().get();
+        return "%s %d %s".formatted(token.name(), token.created().toEpochMilli(), TokenText.hash(key));
     }
 
     private static String checked(String key) {

@@ -1,72 +1,60 @@
 package io.matriarch.http;
 
 import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpCharsets;
 import akka.http.javadsl.model.HttpResponse;
-import akka.stream.KillSwitch;
-import akka.stream.KillSwitches;
-import akka.stream.javadsl.Keep;
-import akka.stream.javadsl.StreamConverters;
-import akka.util.ByteString;
+import akka.http.javadsl.model.MediaTypes;
+import io.matriarch.persistence.audit.AuditLog;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.protocol.access.ApiRole;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Streams a backup of the journal database, because no other process can open an H2 file that the orchestrator has open. */
+/** Streams a backup or the audit log of the journal, because no other process can open an H2 file that the orchestrator has open. */
 final class JournalResource {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JournalResource.class);
-    private static final Duration STALLED_CLIENT = Duration.ofSeconds(60);
-
     private final BackupFile.Source journal;
+    private final AuditLog audit;
     private final Executor blocking;
+    private final Downloads backups;
+    private final Downloads exports;
+    private final Object ordering = new Object();
 
-    /** A backup holds one of the few connections that secrets and audits share. */
-    private final Semaphore oneAtATime = new Semaphore(1, true);
-
-    JournalResource(BackupFile.Source journal, Executor blocking) {
+    JournalResource(BackupFile.Source journal, AuditLog audit, Executor blocking) {
         this.journal = journal;
+        this.audit = audit;
         this.blocking = blocking;
+        // Both use the few connections that secrets and tokens need too; a backup holds one until it ends.
+        this.backups = new Downloads("a backup of the journal", ContentTypes.APPLICATION_OCTET_STREAM, 1, blocking);
+        this.exports = new Downloads(
+                "the audit log",
+                ContentTypes.create(MediaTypes.applicationWithFixedCharset("jsonl", HttpCharsets.UTF_8)),
+                2,
+                blocking);
     }
 
     List<Route> routes() {
-        return List.of(Route.get("/v1/journal/backup", this::backup).requiring(ApiRole.ADMIN));
+        return List.of(
+                Route.get("/v1/journal/backup", this::backup).requiring(ApiRole.ADMIN),
+                Route.get("/v1/audit/export", this::export));
     }
 
     private CompletionStage<HttpResponse> backup(Call call) {
-        call.allowing();
-        var bytes = StreamConverters.asOutputStream(STALLED_CLIENT)
-                .viaMat(KillSwitches.<ByteString>single(), Keep.both())
-                .mapMaterializedValue(stream -> {
-                    blocking.execute(() -> write(stream.first(), stream.second()));
-                    return stream;
-                });
-        var response = HttpResponse.create()
-                .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes));
-        return CompletableFuture.completedStage(Answers.with(response, "Cache-Control", "no-store"));
+        return CompletableFuture.completedStage(
+                backups.of(journal, call.allowing().caller()));
     }
 
-    /** The status is sent by then, so a failure breaks the connection instead of ending the body. */
-    private void write(OutputStream out, KillSwitch transfer) {
-        oneAtATime.acquireUninterruptibly();
-        try {
-            journal.writeTo(out);
-            out.close();
-            LOG.info("sent a backup of the journal");
-        } catch (IOException | RuntimeException failed) {
-            LOG.warn("the backup of the journal was not completed: {}", failed.toString());
-            transfer.abort(failed);
-        } finally {
-            oneAtATime.release();
+    private CompletionStage<HttpResponse> export(Call call) {
+        var record = !call.allowing("readOnly").flag("readOnly");
+        return CompletableFuture.supplyAsync(() -> oneAtATime(record), blocking)
+                .thenApply(export -> exports.of(export::writeTo, call.caller()));
+    }
+
+    private AuditLog.Export oneAtATime(boolean record) {
+        synchronized (ordering) {
+            return audit.export(record);
         }
     }
 }

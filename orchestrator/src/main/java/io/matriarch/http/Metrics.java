@@ -73,12 +73,13 @@ final class Metrics implements AutoCloseable {
     }
 
     List<Route> routes() {
-        return List.of(Route.get("/metrics", this::scrape));
+        return List.of(Route.get("/metrics", this::scrape).checkingScope());
     }
 
     private CompletionStage<HttpResponse> scrape(Call call) {
         return gateway.all()
                 .thenApplyAsync(this::exposition, blocking)
+                .thenApply(text -> ScopedMetrics.of(call.caller(), text))
                 .thenApply(text -> HttpResponse.create()
                         .withEntity(HttpEntities.create(
                                 ContentTypes.create(

@@ -38,6 +38,12 @@ final class Permissions {
         }
     }
 
+    /** Whether there is a path with which {@link #require} passes. */
+    static boolean allowsForSomeCluster(Caller caller, Route route) {
+        return route.role().map(caller.role()::includes).orElse(true)
+                && (caller.hasAllClusters() || route.scope() != Route.Scope.ALL_CLUSTERS);
+    }
+
     static Rejection outOfScope(Caller caller, String what) {
         return new Rejection(
                 Fault.FORBIDDEN,

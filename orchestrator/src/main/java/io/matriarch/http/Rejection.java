@@ -1,8 +1,12 @@
 package io.matriarch.http;
 
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
 import io.matriarch.http.wire.Problem.Violation;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /** A request that is not carried out, on its way to the one place that turns it into a problem. No stack: it is an answer. */
 final class Rejection extends RuntimeException {
@@ -11,31 +15,33 @@ final class Rejection extends RuntimeException {
 
     private final transient Fault fault;
     private final transient List<Violation> violations;
-    private final transient List<String> allowed;
+    private final transient Map<String, String> headers;
 
     Rejection(Fault fault, String detail) {
         this(fault, detail, List.of());
     }
 
     Rejection(Fault fault, String detail, List<Violation> violations) {
-        this(fault, detail, violations, List.of());
+        this(fault, detail, violations, Map.of());
     }
 
-    private Rejection(Fault fault, String detail, List<Violation> violations, List<String> allowed) {
+    private Rejection(Fault fault, String detail, List<Violation> violations, Map<String, String> headers) {
         super(detail, null, false, false);
         this.fault = fault;
         this.violations = List.copyOf(violations);
-        this.allowed = List.copyOf(allowed);
+        this.headers = headers;
     }
 
     /** The path is one of ours, the method is none of {@code allowed}. */
     static Rejection ofMethod(String method, Collection<String> allowed) {
-        var methods = List.copyOf(allowed);
-        return new Rejection(
-                Fault.METHOD_NOT_ALLOWED,
-                "method %s is not allowed; use %s".formatted(method, String.join(", ", methods)),
-                List.of(),
-                methods);
+        var methods = String.join(", ", allowed);
+        return new Rejection(Fault.METHOD_NOT_ALLOWED, "method %s is not allowed; use %s".formatted(method, methods))
+                .withHeader("Allow", methods);
+    }
+
+    /** The same, answered with that one header. */
+    Rejection withHeader(String name, String value) {
+        return new Rejection(fault, detail(), violations, Map.of(name, value));
     }
 
     Fault fault() {
@@ -50,8 +56,9 @@ final class Rejection extends RuntimeException {
         return violations;
     }
 
-    /** The methods that would be allowed, when the method is what is wrong. */
-    List<String> allowed() {
-        return allowed;
+    HttpResponse withItsHeaders(HttpResponse response) {
+        return response.addHeaders(headers.entrySet().stream()
+                .<HttpHeader>map(header -> RawHeader.create(header.getKey(), header.getValue()))
+                .toList());
     }
 }

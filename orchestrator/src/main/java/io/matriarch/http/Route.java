@@ -21,9 +21,16 @@ import java.util.concurrent.CompletionStage;
  * @param template a path in which a segment like {@code {name}} stands for any one
  * @param largestBody in bytes
  * @param role the least that is required; empty when no token is
+ * @param secretResponse then it is not stored for an {@code Idempotency-Key}
  */
 record Route(
-        HttpMethod method, String template, long largestBody, Handler handler, Optional<ApiRole> role, Scope scope) {
+        HttpMethod method,
+        String template,
+        long largestBody,
+        Handler handler,
+        Optional<ApiRole> role,
+        Scope scope,
+        boolean secretResponse) {
 
     /** For bodies that are not an inventory. */
     static final long SMALL_BODY = 64L << 10;
@@ -52,7 +59,8 @@ record Route(
                 largestBody,
                 handler,
                 Optional.of(method.equals(HttpMethods.GET) ? ApiRole.VIEWER : ApiRole.ADMIN),
-                template.startsWith("/v1/clusters/{name}") ? Scope.CLUSTER : Scope.ALL_CLUSTERS);
+                template.startsWith("/v1/clusters/{name}") ? Scope.CLUSTER : Scope.ALL_CLUSTERS,
+                false);
     }
 
     static Route get(String template, Handler handler) {
@@ -68,17 +76,21 @@ record Route(
     }
 
     Route requiring(ApiRole least) {
-        return new Route(method, template, largestBody, handler, Optional.of(least), scope);
+        return new Route(method, template, largestBody, handler, Optional.of(least), scope, secretResponse);
     }
 
     /** For everybody who reaches the port. The handler must not rely on {@link Call#caller}. */
     Route withoutToken() {
-        return new Route(method, template, largestBody, handler, Optional.empty(), Scope.FILTERED);
+        return new Route(method, template, largestBody, handler, Optional.empty(), Scope.FILTERED, secretResponse);
     }
 
     /** The handler shows and changes only what {@link Caller#mayAccess} allows. */
     Route checkingScope() {
-        return new Route(method, template, largestBody, handler, role, Scope.FILTERED);
+        return new Route(method, template, largestBody, handler, role, Scope.FILTERED, secretResponse);
+    }
+
+    Route withSecretResponse() {
+        return new Route(method, template, largestBody, handler, role, scope, true);
     }
 
     /** Whether calls of this route change something. */

@@ -1,18 +1,19 @@
 package io.matriarch.http;
 
-import akka.Done;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.Connection;
 import akka.stream.Materializer;
-import akka.stream.javadsl.Sink;
+import io.matriarch.access.FailedLogins;
+import io.matriarch.access.TokenText;
 import io.matriarch.cluster.sharding.ClusterUnavailableException;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.protocol.access.Caller;
-import java.time.Duration;
+import io.matriarch.runtime.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -24,20 +25,21 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From a request to its route, and from whatever happens there to an answer: every error is a problem, none has a stack. */
+/**
+ * From a request to its route, and from whatever happens there to an answer: every error is a problem, none has a stack. The caller, its
+ * permission and the limits are checked before any of the body is kept.
+ */
 final class Router {
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
-    private static final Duration BODY_PATIENCE = Duration.ofSeconds(30);
-
-    /** How much of a body that nobody wants is read on, so that its sender gets to see the answer. */
-    private static final long DRAINED_BYTES = 64L << 20;
 
     private final List<Route> routes;
     private final Guard guard;
     private final IdempotentAnswers answers;
     private final BooleanSupplier ready;
-    private final Materializer materializer;
+    private final RequestBodies bodies;
+    private final Streams streams;
+    private final DeniedCalls denied = new DeniedCalls(new FailedLogins(Ticker.system()));
     private final Map<Object, CompletableFuture<HttpResponse>> running = new ConcurrentHashMap<>();
 
     Router(
@@ -50,46 +52,88 @@ final class Router {
         this.guard = guard;
         this.answers = answers;
         this.ready = ready;
-        this.materializer = materializer;
+        this.bodies = new RequestBodies(materializer);
+        this.streams = new Streams(guard, materializer);
     }
 
-    CompletionStage<HttpResponse> handle(HttpRequest request) {
-        CompletionStage<HttpResponse> answer;
-        try {
-            answer = dispatch(request, guard.admit(request, isOpen(request)));
-        } catch (Rejection rejection) {
-            answer = drained(request).thenCompose(_ -> CompletableFuture.failedStage(rejection));
-        }
-        var response = answer.exceptionally(failure -> problem(request, unwrapped(failure)))
+    CompletionStage<HttpResponse> handle(HttpRequest request, Connections.Connection connection) {
+        var found = find(request);
+        var open = found.filter(it -> it.route().role().isEmpty()).isPresent();
+        var response = guard.admit(request, open)
+                .handle((login, failure) -> {
+                    if (failure != null) {
+                        return refuse(request, withoutCaller(request, failure)).thenApply(Router::closing);
+                    }
+                    return open
+                            ? dispatch(request, found, login).thenApply(Router::closing)
+                            : onConnection(request, found, login, connection);
+                })
+                .thenCompose(stage -> stage)
+                .exceptionally(failure -> problem(request, unwrapped(failure)))
                 .thenApply(Router::withHeadersOfItsStatus);
         var ticket = new Object();
         running.put(ticket, response.toCompletableFuture());
         return response.whenComplete((_, _) -> running.remove(ticket));
     }
 
-    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Caller caller) {
-        var found = find(request);
-        var route = found.route();
-        if (route.template().startsWith("/v1/clusters") || route.acts()) {
-            requireReady();
-        }
-        requireSize(request, route.largestBody());
-        return request.entity()
-                .toStrict(BODY_PATIENCE.toMillis(), route.largestBody(), materializer)
-                .exceptionally(failure -> {
-                    throw unreadBody(route, unwrapped(failure));
-                })
-                .thenCompose(entity -> {
-                    var call = new Call(request, found.captures(), entity.getData(), caller);
-                    requireJson(call);
-                    return route.acts() ? answers.once(call, () -> respond(route, call)) : respond(route, call);
-                });
+    private Throwable withoutCaller(HttpRequest request, Throwable failure) {
+        return unwrapped(failure) instanceof Rejection rejection ? denied.withoutCaller(request, rejection) : failure;
     }
 
-    private static CompletionStage<HttpResponse> respond(Route route, Call call) {
+    private CompletionStage<HttpResponse> onConnection(
+            HttpRequest request, Optional<Found> found, Login login, Connections.Connection connection) {
+        try {
+            connection.admit(login.caller());
+        } catch (Rejection tooMany) {
+            return refuse(request, logged(request, login, tooMany)).thenApply(Router::closing);
+        }
+        return dispatch(request, found, login);
+    }
+
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Optional<Found> match, Login login) {
+        try {
+            var found = match.orElseThrow(() -> noRoute(request));
+            var route = found.route();
+            Permissions.require(login.caller(), route, found.captures());
+            if (route.template().startsWith("/v1/clusters") || route.acts()) {
+                requireReady();
+            }
+            var memory = bodies.reserve(request, route);
+            return bodies.receive(request, route)
+                    .thenApply(body -> new Call(request, found.captures(), body, login))
+                    .thenCompose(call -> route.acts() && !route.secretResponse()
+                            ? answers.once(call, () -> respond(route, call))
+                            : respond(route, call))
+                    .exceptionally(failure -> problem(request, unwrapped(failure)))
+                    .whenComplete((_, _) -> memory.release());
+        } catch (Rejection rejection) {
+            return refuse(request, logged(request, login, rejection));
+        }
+    }
+
+    private CompletionStage<HttpResponse> respond(Route route, Call call) {
         return CompletableFuture.completedStage(call)
                 .thenCompose(route.handler()::handle)
-                .exceptionally(failure -> problem(call.request(), unwrapped(failure)));
+                .thenApply(response -> streams.limited(call.login(), response))
+                .exceptionally(failure -> problem(call.request(), logged(call.request(), call.login(), failure)));
+    }
+
+    /** For a request whose body has not been read. */
+    private CompletionStage<HttpResponse> refuse(HttpRequest request, Throwable failure) {
+        return bodies.discard(request).thenApply(_ -> problem(request, unwrapped(failure)));
+    }
+
+    private Throwable logged(HttpRequest request, Login login, Throwable failure) {
+        var cause = unwrapped(failure);
+        if (cause instanceof Rejection rejection) {
+            denied.ofCaller(request, login.caller(), rejection);
+        }
+        return cause;
+    }
+
+    /** Only a known caller may keep a connection. */
+    private static HttpResponse closing(HttpResponse response) {
+        return response.addHeader(Connection.create("close"));
     }
 
     /** Completes when the requests that are being handled now have their responses. */
@@ -97,33 +141,29 @@ final class Router {
         return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    private boolean isOpen(HttpRequest request) {
+    private Optional<Found> find(HttpRequest request) {
+        var path = segments(request);
         return routes.stream()
-                .anyMatch(route -> route.role().isEmpty()
-                        && route.method().equals(request.method())
-                        && route.match(segments(request)).isPresent());
+                .filter(route -> route.method().equals(request.method()))
+                .flatMap(route -> route.match(path).map(captures -> new Found(route, captures)).stream())
+                .findFirst();
+    }
+
+    private Rejection noRoute(HttpRequest request) {
+        var path = segments(request);
+        var allowed = new TreeSet<String>();
+        routes.stream()
+                .filter(route -> route.match(path).isPresent())
+                .forEach(route -> allowed.add(route.method().name()));
+        return allowed.isEmpty()
+                ? new Rejection(Fault.NO_SUCH_RESOURCE, "unknown path; see /v1/openapi.json")
+                : Rejection.ofMethod(request.method().name(), allowed);
     }
 
     private static List<String> segments(HttpRequest request) {
         var path = new ArrayList<String>();
         request.getUri().pathSegments().forEach(path::add);
         return path;
-    }
-
-    private Found find(HttpRequest request) {
-        var path = segments(request);
-        var allowed = new TreeSet<String>();
-        for (var route : routes) {
-            var captures = route.match(path);
-            if (captures.isPresent() && route.method().equals(request.method())) {
-                return new Found(route, captures.get());
-            }
-            captures.ifPresent(match -> allowed.add(route.method().name()));
-        }
-        if (allowed.isEmpty()) {
-            throw new Rejection(Fault.NO_SUCH_RESOURCE, "unknown path; see /v1/openapi.json");
-        }
-        throw Rejection.ofMethod(request.method().name(), allowed);
     }
 
     private void requireReady() {
@@ -134,52 +174,10 @@ final class Router {
         }
     }
 
-    private static void requireSize(HttpRequest request, long largest) {
-        if (request.entity().getContentLengthOption().orElse(0) > largest) {
-            throw tooLarge(largest);
-        }
-    }
-
-    private static void requireJson(Call call) {
-        if (!call.body().isEmpty()
-                && !call.request()
-                        .entity()
-                        .getContentType()
-                        .mediaType()
-                        .toString()
-                        .equals("application/json")) {
-            throw new Rejection(Fault.UNSUPPORTED_MEDIA_TYPE, "send the body as Content-Type: application/json");
-        }
-    }
-
-    private static RuntimeException unreadBody(Route route, Throwable failure) {
-        return failure instanceof TimeoutException
-                ? new Rejection(Fault.MALFORMED_REQUEST, "the request body was not received within 30 s")
-                : tooLarge(route.largestBody());
-    }
-
-    private static Rejection tooLarge(long largest) {
-        return new Rejection(Fault.TOO_LARGE, "the request body exceeds the limit of %d bytes".formatted(largest));
-    }
-
-    /**
-     * An answer that goes out before the whole body has come in ends the connection, and whoever still sends does not get to see it. Done
-     * too when that takes too long.
-     */
-    private CompletionStage<Done> drained(HttpRequest request) {
-        return request.entity()
-                .withoutSizeLimit()
-                .getDataBytes()
-                .limitWeighted(DRAINED_BYTES, bytes -> (long) bytes.size())
-                .takeWithin(BODY_PATIENCE)
-                .runWith(Sink.ignore(), materializer)
-                .exceptionally(_ -> Done.getInstance());
-    }
-
     private static HttpResponse problem(HttpRequest request, Throwable failure) {
-        var path = Shown.of(request.getUri().getPathString());
+        var path = Shown.of(TokenText.redacted(request.getUri().getPathString()));
         return switch (failure) {
-            case Rejection r -> withAllow(Answers.problem(r.fault().at(path, r.detail(), r.violations())), r.allowed());
+            case Rejection r -> r.withItsHeaders(Answers.problem(r.fault().at(path, r.detail(), r.violations())));
             case ClusterUnavailableException unsent ->
                 Answers.problem(Fault.NOT_READY.at(path, String.valueOf(unsent.getMessage()), List.of()));
             case JournalException journal
@@ -199,10 +197,6 @@ final class Router {
         };
     }
 
-    private static HttpResponse withAllow(HttpResponse response, List<String> allowed) {
-        return allowed.isEmpty() ? response : Answers.with(response, "Allow", String.join(", ", allowed));
-    }
-
     static Throwable unwrapped(Throwable failure) {
         var cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? unwrapped(cause) : failure;
@@ -211,7 +205,8 @@ final class Router {
     private static HttpResponse withHeadersOfItsStatus(HttpResponse response) {
         return switch (response.status().intValue()) {
             case 401 -> Answers.with(response, "WWW-Authenticate", "Bearer realm=\"matriarch\"");
-            case 503 -> Answers.with(response, "Retry-After", "1");
+            case 429, 503 ->
+                response.getHeader("Retry-After").isPresent() ? response : Answers.with(response, "Retry-After", "1");
             default -> response;
         };
     }

@@ -11,6 +11,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.cluster.sharding.ShardedClusters;
+import io.matriarch.http.AccessPorts;
 import io.matriarch.http.HttpApi;
 import io.matriarch.http.HttpPorts;
 import io.matriarch.lease.EtcdLeaderWatch;
@@ -132,9 +133,8 @@ public final class Orchestrator implements AutoCloseable {
                                 () -> ready.get() && clustering.isServing(),
                                 InstantSource.system(),
                                 new KeyedFingerprints(
-                                        new JdbcIdempotencyKeys(journal.dataSource()),
-                                        secrets,
-                                        SecureChance.system()))),
+                                        new JdbcIdempotencyKeys(journal.dataSource()), secrets, SecureChance.system()),
+                                AccessPorts.in(journal.dataSource()))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class HttpApiReferenceTest {
 
     private static final String INTRODUCTION = """
-            The default address is `http://127.0.0.1:7400`. If `matriarch.http.token` is set, send it as `Authorization: Bearer TOKEN`.
+            The default address is `http://127.0.0.1:7400`. Send a [token](access.md) as `Authorization: Bearer TOKEN`.
             The server publishes the OpenAPI document at `/v1/openapi.json`.
 
             ```sh
@@ -68,6 +68,11 @@ final class HttpApiReferenceTest {
                 .formatted(name, prose(joined(operation.path("summary").asText(), description(operation)))));
         if (operation.has("security") && operation.path("security").isEmpty()) {
             item("Token", "not required.");
+        } else {
+            var role = operation.path("x-role").asText(name.startsWith("GET ") ? "viewer" : "admin");
+            var scope =
+                    operation.path("x-scope").asText(name.contains("/v1/clusters/{name}") ? "cluster" : "all-clusters");
+            item("Role", role + (scope.equals("all-clusters") ? ", for all clusters." : "."));
         }
         item(
                 "Parameters",

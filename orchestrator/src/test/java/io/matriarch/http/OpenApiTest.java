@@ -69,6 +69,11 @@ class OpenApiTest {
     @MethodSource("operations")
     void answersAsDocumentedWhenAllIsWell(Operation operation) throws Exception {
         api.clusters.react(this::accepted);
+        // Each example about the token alice finds what it needs.
+        api.delete("/v1/tokens/alice");
+        if (operation.template().contains("{token}")) {
+            api.post("/v1/tokens", "{\"name\":\"alice\"}");
+        }
         var status = assertDocumented(operation, send(operation, "pg-test"));
         assertThat(status).isBetween(200, 299);
     }
@@ -223,7 +228,9 @@ class OpenApiTest {
     private record Operation(String method, String template, JsonNode node) {
 
         String path(String cluster) {
-            return template.replace("{name}", cluster).replace("{id}", cluster + "-2");
+            return template.replace("{name}", cluster)
+                    .replace("{id}", cluster + "-2")
+                    .replace("{token}", "alice");
         }
 
         @Override

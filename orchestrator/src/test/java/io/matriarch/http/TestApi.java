@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.ClusterView.Row;
 import io.matriarch.lease.EtcdChoice;
+import io.matriarch.persistence.audit.AuditLog;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.journal.MemoryIdempotencyKeys;
@@ -26,6 +27,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.testing.FakeClusters;
+import io.matriarch.testing.FakeTokens;
 import io.matriarch.testing.MemorySecrets;
 import java.io.IOException;
 import java.net.URI;
@@ -52,6 +54,7 @@ public final class TestApi implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public final FakeClusters clusters;
+    public final FakeTokens tokens;
     private final IdempotencyKeys keys;
     public final MemorySecrets secrets = new MemorySecrets();
     public volatile boolean ready = true;
@@ -64,12 +67,14 @@ public final class TestApi implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
 
     private TestApi(Optional<Secret> token) throws Exception {
-        this(token, new FakeClusters(), new MemoryIdempotencyKeys());
+        this(token, new FakeClusters(), new MemoryIdempotencyKeys(), new FakeTokens());
     }
 
-    private TestApi(Optional<Secret> token, FakeClusters clusters, IdempotencyKeys keys) throws Exception {
+    private TestApi(Optional<Secret> token, FakeClusters clusters, IdempotencyKeys keys, FakeTokens tokens)
+            throws Exception {
         this.clusters = clusters;
         this.keys = keys;
+        this.tokens = tokens;
         system = ActorSystem.create(
                 Behaviors.empty(),
                 "http-test",
@@ -88,7 +93,8 @@ public final class TestApi implements AutoCloseable {
                                 new EtcdChoice(List.of()),
                                 () -> ready,
                                 clock,
-                                keys))
+                                keys,
+                                new AccessPorts(tokens, AuditLog.EMPTY)))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }
@@ -106,9 +112,9 @@ public final class TestApi implements AutoCloseable {
         return new TestApi(Optional.empty());
     }
 
-    /** Another orchestrator with the same clusters and idempotency keys. */
+    /** Another orchestrator with the same clusters, idempotency keys and named tokens. */
     public TestApi peer() throws Exception {
-        return new TestApi(Optional.empty(), clusters, keys);
+        return new TestApi(Optional.empty(), clusters, keys, tokens);
     }
 
     private TestApi populated() {

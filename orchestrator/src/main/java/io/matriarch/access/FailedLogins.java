@@ -1,0 +1,68 @@
+package io.matriarch.access;
+
+import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+
+/**
+ * Counts the requests that were denied before their caller was known, by address and minute. It is asked only about a request that has
+ * failed, so it never keeps a valid token out.
+ */
+public final class FailedLogins {
+
+    public static final int MOST_PER_ADDRESS = 10;
+    public static final Duration WINDOW = Duration.ofMinutes(1);
+
+    /** For a sender with many addresses. */
+    private static final int MOST_OF_ALL_ADDRESSES = 600;
+
+    private static final int ADDRESSES_KEPT = 4_096;
+
+    /**
+     * What to do about one failure.
+     *
+     * @param overLimit then it gets status 429, and no line in the log
+     * @param unlogged how many were over the limit since the last that was not
+     */
+    public record Verdict(boolean overLimit, Duration retryAfter, long unlogged) {}
+
+    private record Window(long beganNanos, long failures) {
+
+        Window withFailure(long now) {
+            return now - beganNanos < WINDOW.toNanos() ? new Window(beganNanos, failures + 1) : new Window(now, 1);
+        }
+
+        Duration left(long now) {
+            return WINDOW.minusNanos(now - beganNanos);
+        }
+    }
+
+    private final Ticker ticker;
+    private final LinkedHashMap<String, Window> byAddress = new LinkedHashMap<>();
+    private Window ofAll;
+    private long unlogged;
+
+    public FailedLogins(Ticker ticker) {
+        this.ticker = ticker;
+        this.ofAll = new Window(ticker.nanos(), 0);
+    }
+
+    public synchronized Verdict count(String address) {
+        var now = ticker.nanos();
+        var own = byAddress.getOrDefault(address, new Window(now, 0)).withFailure(now);
+        byAddress.putLast(address, own);
+        if (byAddress.size() > ADDRESSES_KEPT) {
+            byAddress.pollFirstEntry();
+        }
+        if (own.failures() > MOST_PER_ADDRESS) {
+            return new Verdict(true, own.left(now), ++unlogged);
+        }
+        ofAll = ofAll.withFailure(now);
+        if (ofAll.failures() > MOST_OF_ALL_ADDRESSES) {
+            return new Verdict(true, ofAll.left(now), ++unlogged);
+        }
+        var verdict = new Verdict(false, Duration.ZERO, unlogged);
+        unlogged = 0;
+        return verdict;
+    }
+}

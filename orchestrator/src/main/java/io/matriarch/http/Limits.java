@@ -1,0 +1,33 @@
+package io.matriarch.http;
+
+import java.time.Duration;
+
+/** The limits of one server, as docs/access.md states them. Those on a body are in its {@link Route}. */
+final class Limits {
+
+    /** Connections that have not shown a valid token. */
+    static final int PENDING_CONNECTIONS = 256;
+
+    static final int FIRST_HEAD_BYTES = 32 << 10;
+
+    static final Duration PENDING_FOR = Duration.ofSeconds(10);
+
+    /** Longer than a request may take. Heartbeats keep streams of events from looking idle. */
+    static final Duration IDLE_FOR = Duration.ofSeconds(125);
+
+    static final int CONNECTIONS = 512;
+    static final int CONNECTIONS_PER_TOKEN = 256;
+
+    /** Dashboards cannot keep an operator out. */
+    static final int CONNECTIONS_NOT_FOR_VIEWERS = 64;
+
+    /** Event streams and downloads. */
+    static final int STREAMS = 256;
+
+    static final int STREAMS_PER_TOKEN = 128;
+
+    /** Of all bodies above {@link Route#SMALL_BODY} together: two of the largest inventories. */
+    static final long LARGE_BODIES_BYTES = 33L << 20;
+
+    private Limits() {}
+}

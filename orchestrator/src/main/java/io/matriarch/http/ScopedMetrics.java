@@ -1,0 +1,32 @@
+package io.matriarch.http;
+
+import io.matriarch.protocol.access.Caller;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The metrics that a token for some clusters only may see: the series with the label {@code cls} of one of them. */
+final class ScopedMetrics {
+
+    /** A quote inside a label's value is escaped, so no value can match. */
+    private static final Pattern CLUSTER = Pattern.compile("[{,]cls=\"([^\"]*)\"");
+
+    private ScopedMetrics() {}
+
+    /** @param exposition in Prometheus's text format */
+    static String of(Caller caller, String exposition) {
+        if (caller.hasAllClusters()) {
+            return exposition;
+        }
+        return exposition
+                .lines()
+                .filter(line -> line.startsWith("#") || isOf(caller, line))
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private static boolean isOf(Caller caller, String series) {
+        var label = CLUSTER.matcher(series);
+        return label.find()
+                && caller.clusters().stream()
+                        .anyMatch(cluster -> cluster.value().equals(label.group(1)));
+    }
+}

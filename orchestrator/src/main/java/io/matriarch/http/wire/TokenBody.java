@@ -1,0 +1,54 @@
+package io.matriarch.http.wire;
+
+import io.matriarch.persistence.token.StoredToken;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A named token.
+ *
+ * @param clusters absent for all clusters
+ * @param state active, expired or revoked
+ * @param token its text, only in the response that creates it
+ */
+public record TokenBody(
+        String name,
+        String role,
+        Optional<List<String>> clusters,
+        String state,
+        Instant created,
+        String createdBy,
+        Instant expires,
+        Optional<Instant> revoked,
+        Optional<String> token,
+        Optional<String> warning) {
+
+    public static TokenBody of(StoredToken token, Instant now) {
+        return new TokenBody(
+                token.name(),
+                token.caller().role().word(),
+                CallerBody.clustersOf(token.caller()),
+                token.state(now).name().toLowerCase(Locale.ROOT),
+                token.created(),
+                token.createdBy(),
+                token.expires(),
+                token.revoked(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** The same with its text. */
+    public TokenBody created(
+            String text, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<String> newWarning) {
+        return new TokenBody(
+                name, role, clusters, state, created, createdBy, expires, revoked, Optional.of(text), newWarning);
+    }
+
+    /** Without the text. */
+    @Override
+    public String toString() {
+        return "token " + name;
+    }
+}
