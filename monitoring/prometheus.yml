@@ -10,7 +10,8 @@ scrape_configs:
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/pgsql/*.yml"]
 
-  # The orchestrators. If matriarch.http.token is set, add authorization: { credentials_file: ... }
+  # The orchestrators. If they require a token, as the packaged configuration does, add authorization: { credentials_file: FILE }
+  # with the output of: matriarch token create prometheus --expires 365d
   - job_name: matriarch
     honor_labels: true # keep the cls label, which names the PostgreSQL cluster
     file_sd_configs:

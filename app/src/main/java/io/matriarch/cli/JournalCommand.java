@@ -2,9 +2,6 @@ package io.matriarch.cli;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "journal",
@@ -17,18 +14,7 @@ import picocli.CommandLine.Spec;
             "  matriarch journal restore journal.bak --config matriarch.conf",
             "  matriarch journal migrate --from h2.conf --to postgresql.conf"
         })
-final class JournalCommand implements Runnable {
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
-    private CommandSpec spec;
+final class JournalCommand extends CommandGroup {
 
     private JournalCommand() {}
 
@@ -37,11 +23,5 @@ final class JournalCommand implements Runnable {
                 .addSubcommand(new JournalBackupCommand(shell))
                 .addSubcommand(new JournalRestoreCommand(shell))
                 .addSubcommand(new JournalMigrateCommand(shell));
-    }
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "Missing required subcommand: backup, restore or migrate");
     }
 }

@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What the subcommands of {@code journal} share. Database credentials come from configuration files, never from arguments. */
+/** What the subcommands of {@code journal} and {@code audit} share. Database credentials come from configuration files, never from arguments. */
 abstract class JournalSubcommand implements Callable<Integer> {
 
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
@@ -58,14 +59,20 @@ abstract class JournalSubcommand implements Callable<Integer> {
 
     abstract Result run(Progress progress);
 
+    /** Whether {@link #run} writes data to stdout; the result then goes to stderr. */
+    boolean usesStdout() {
+        return false;
+    }
+
     @Override
     public final Integer call() {
         nextProgressAt = shell.deadline(PROGRESS_EVERY);
         try {
             var result = run(this::show);
+            Consumer<String> print = usesStdout() ? shell::warn : shell::say;
             switch (output) {
-                case text -> result.lines().forEach(shell::say);
-                case json -> shell.say(result.json().toPrettyString());
+                case text -> result.lines().forEach(print);
+                case json -> print.accept(result.json().toPrettyString());
             }
             return ExitCode.DONE;
         } catch (JournalException failed) {

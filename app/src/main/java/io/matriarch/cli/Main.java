@@ -37,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
             "",
             "Environment:",
             "  MATRIARCH_URL    server URLs, comma-separated (default: http://127.0.0.1:7400)",
-            "  MATRIARCH_TOKEN  API bearer token, if the server requires one",
+            "  MATRIARCH_TOKEN  API bearer token (default: from ~/.config/matriarch/token)",
             "",
             "Exit codes: 0 success, 1 refused or failed (reason on stderr), 2 usage error, 3 server unreachable.",
             "Run 'matriarch COMMAND --help' for the options of a command."
@@ -123,6 +123,8 @@ public final class Main implements Runnable {
             new RiskCommand(shell),
             new SlaCommand(shell),
             JournalCommand.withSubcommands(shell),
+            TokenCommand.withSubcommands(shell),
+            AuditCommand.withSubcommands(shell),
         };
     }
 

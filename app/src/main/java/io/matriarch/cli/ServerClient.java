@@ -121,6 +121,11 @@ final class ServerClient {
                 Answer::body);
     }
 
+    /** A long response, which may wait for its turn; the caller closes it. */
+    InputStream download(String path) {
+        return send(base -> connection(base, "GET", path), NOTHING, Answer::body);
+    }
+
     /** @param body closed by whoever reads it to its end */
     private record Answer(int status, InputStream body) {
         byte[] all() throws IOException {
