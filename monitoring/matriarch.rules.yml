@@ -10,6 +10,13 @@ groups:
           summary: "{{ $labels.cls }} has no primary and accepts no writes"
           description: "Run `matriarch explain {{ $labels.cls }}` to see why no replica was promoted."
 
+      - alert: CaExpires
+        expr: min(matriarch_ca_not_after_seconds) - time() < 180 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The CA expires in {{ $value | humanizeDuration }}, and with it every certificate that it has issued"
+          description: "A CA is not renewed. Change it as docs/security.md describes."
+
       - alert: FailoverRefused
         expr: increase(matriarch_failover_refusals_total[10m]) > 0
         labels: { severity: critical }

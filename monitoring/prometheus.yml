@@ -13,6 +13,7 @@ scrape_configs:
   # The orchestrators. If they require a token, as the packaged configuration does, add authorization: { credentials_file: FILE }
   # with the output of: matriarch token create prometheus --expires 365d
   - job_name: matriarch
+    # With matriarch.http.tls, add tls_config: { ca_file: ... }
     honor_labels: true # keep the cls label, which names the PostgreSQL cluster
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/matriarch/*.yml"]

@@ -91,6 +91,8 @@ missing_packages() {
     have etcdctl || printf 'etcd-client\tinspects etcd and moves its leader\n'
     [ "$1" = live ] && return
     have arping || printf 'iputils-arping\tannounces the virtual IP\n'
+    have curl || printf 'curl\ttests HTTPS\n'
+    have openssl || printf 'openssl\ttests certificates\n'
     have sudo || printf 'sudo\tlets an agent move the virtual IP\n'
     have mvn || printf 'maven\tbuilds Matriarch\n'
     have dnsmasq || printf 'dnsmasq-base\ttests the DNS hosts files\n'

@@ -25,7 +25,6 @@ abstract class CommandGroup implements Runnable {
         var names = List.copyOf(spec.subcommands().keySet());
         throw new CommandLine.ParameterException(
                 spec.commandLine(),
-                "Missing required subcommand: %s or %s"
-                        .formatted(String.join(", ", names.subList(0, names.size() - 1)), names.getLast()));
+                "Missing required subcommand: " + String.join(", ", names).replaceFirst(", ([^,]*)$", " or $1"));
     }
 }

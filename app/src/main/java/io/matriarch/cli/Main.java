@@ -36,8 +36,9 @@ import picocli.CommandLine.TypeConversionException;
             "  matriarch switchover pg-test",
             "",
             "Environment:",
-            "  MATRIARCH_URL    server URLs, comma-separated (default: http://127.0.0.1:7400)",
-            "  MATRIARCH_TOKEN  API bearer token (default: from ~/.config/matriarch/token)",
+            "  MATRIARCH_URL      server URLs, comma-separated (default: http://127.0.0.1:7400)",
+            "  MATRIARCH_TOKEN    API bearer token (default: from ~/.config/matriarch/token)",
+            "  MATRIARCH_CA_FILE  root certificates for https:// URLs (default: the JVM's trust store)",
             "",
             "Exit codes: 0 success, 1 refused or failed (reason on stderr), 2 usage error, 3 server unreachable.",
             "Run 'matriarch COMMAND --help' for the options of a command."
@@ -125,6 +126,7 @@ public final class Main implements Runnable {
             JournalCommand.withSubcommands(shell),
             TokenCommand.withSubcommands(shell),
             AuditCommand.withSubcommands(shell),
+            CaCommand.withSubcommands(shell),
         };
     }
 

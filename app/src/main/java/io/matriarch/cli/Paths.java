@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.InstanceId;
 final class Paths {
 
     static final String CLUSTERS = "/v1/clusters";
+    static final String CA = "/v1/ca";
     static final String APPLY = "/v1/apply";
     static final String JOURNAL_BACKUP = "/v1/journal/backup";
 

@@ -44,11 +44,13 @@ final class ServerClient {
     private final List<URI> servers;
     private final ServerRotation rotation;
     private final Optional<String> token;
+    private final ServerTrust trust;
     private Optional<String> reason = Optional.empty();
 
     private ServerClient(List<URI> servers, Shell shell) {
         this.servers = servers;
         this.rotation = new ServerRotation(servers, shell, this::isAlive);
+        this.trust = ServerTrust.of(shell, servers);
         this.token = ClientToken.find(shell, servers).map(ServerClient::sendable);
     }
 
@@ -141,6 +143,7 @@ final class ServerClient {
 
     private HttpURLConnection connection(URI base, String method, String path) throws IOException {
         var connection = (HttpURLConnection) URI.create(base + path).toURL().openConnection();
+        trust.applyTo(connection);
         connection.setRequestMethod(method);
         connection.setConnectTimeout((int) (hasSeveralServers() ? CONNECT_TO_ONE_OF_SEVERAL : CONNECT).toMillis());
         connection.setReadTimeout((int) ANSWER.toMillis());
@@ -190,11 +193,9 @@ final class ServerClient {
             URI base, Step<URI, HttpURLConnection> request, byte[] body, Step<Answer, T> reading) {
         try {
             var connection = request.apply(base);
-            if (!connects(connection)) {
-                return failed(
-                        Reason.NOT_CONNECTED,
-                        "cannot connect to the server at %s; start it with matriarch server, or set %s"
-                                .formatted(base, URL));
+            var unconnected = connect(base, connection);
+            if (unconnected.isPresent()) {
+                return failed(Reason.NOT_CONNECTED, unconnected.get());
             }
             if (body.length > 0) {
                 try (var out = connection.getOutputStream()) {
@@ -213,18 +214,25 @@ final class ServerClient {
         } catch (IOException broken) {
             return failed(
                     Reason.OUTCOME_UNKNOWN,
-                    "connection to %s was lost; the outcome is unknown, check matriarch events before retrying"
-                            .formatted(base));
+                    "connection to %s was lost; the outcome is unknown, check matriarch events before retrying%s"
+                            .formatted(
+                                    base,
+                                    base.getScheme().equals("http")
+                                            ? ". A server with matriarch.http.tls needs an https:// URL"
+                                            : ""));
         }
     }
 
-    /** If it does not, the server has received nothing. */
-    private static boolean connects(HttpURLConnection connection) {
+    /** Returns why that has failed; the server has then received nothing. */
+    private static Optional<String> connect(URI base, HttpURLConnection connection) {
         try {
             connection.connect();
-            return true;
-        } catch (IOException notThere) {
-            return false;
+            return Optional.empty();
+        } catch (IOException failure) {
+            return ServerTrust.refusal(base, failure)
+                    .or(() ->
+                            Optional.of("cannot connect to the server at %s; start it with matriarch server, or set %s"
+                                    .formatted(base, URL)));
         }
     }
 

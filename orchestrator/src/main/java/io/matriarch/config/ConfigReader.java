@@ -84,7 +84,16 @@ final class ConfigReader {
                 settings.secret("http.token", TOKEN_RULE, TOKEN_SHAPE)
                         .or(this::tokenOfEnvironment)
                         .or(() -> tokenFile.flatMap(ConfigReader::tokenIn)),
-                tokenFile);
+                tokenFile,
+                settings.required(
+                        "http.tls",
+                        "true or false",
+                        text -> SettingReader.matching(text, "true|on|yes|false|off|no")
+                                .matches("true|on|yes")),
+                settings.list(
+                        "http.names",
+                        "a list of DNS names or IP addresses",
+                        text -> SettingReader.matching(text, "[A-Za-z0-9.:-]{1,253}")));
     }
 
     /** Only the server has to have it, and says why it cannot. */

@@ -49,11 +49,11 @@ public final class ConfigWarnings {
 
     private static Optional<Warning> tokenOverPlainHttp(MatriarchConfig config) {
         return when(
-                !config.http().listen().isLoopback(),
+                !config.http().listen().isLoopback() && !config.http().tls(),
                 "api-tls",
                 "the API listens on %s without TLS, so tokens and passwords cross the network unencrypted"
                         .formatted(config.http().listen()),
-                "enable HTTPS, or listen on 127.0.0.1; see docs/security.md");
+                "set matriarch.http.tls = true, or listen on 127.0.0.1; see docs/security.md");
     }
 
     private static Optional<Warning> etcdWithoutTls(MatriarchConfig config) {

@@ -28,6 +28,11 @@ public record MatriarchConfig(
         Cluster cluster,
         TlsSettings tls) {
 
+    /** Where the server writes the root certificates. */
+    public Path caFile() {
+        return dataDirectory.resolve("ca.crt");
+    }
+
     /** With the built-in CA. */
     public MatriarchConfig(
             Path dataDirectory,
@@ -49,11 +54,16 @@ public record MatriarchConfig(
      * @param token from the setting, the environment or {@code tokenFile}, in that order
      * @param tokenFile the server creates it if there is no token yet
      */
-    public record Http(Listen listen, Optional<Secret> token, Optional<Path> tokenFile) {
+    public record Http(
+            Listen listen, Optional<Secret> token, Optional<Path> tokenFile, boolean tls, List<String> names) {
 
-        /** Without a token file. */
+        /** Plain HTTP, without a token file. */
         public Http(Listen listen, Optional<Secret> token) {
-            this(listen, token, Optional.empty());
+            this(listen, token, Optional.empty(), false, List.of());
+        }
+
+        public String scheme() {
+            return tls ? "https" : "http";
         }
 
         public boolean requiresToken() {

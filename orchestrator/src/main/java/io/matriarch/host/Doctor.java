@@ -45,7 +45,7 @@ public final class Doctor {
             return findings;
         }
         var installation = loaded.get();
-        var server = ServerProbe.of(installation.config().http());
+        var server = ServerProbe.of(installation.config());
         ConfigWarnings.of(installation.config())
                 .forEach(unsafe ->
                         findings.add(Finding.warning(ORCHESTRATOR, unsafe.check(), unsafe.message(), unsafe.remedy())));

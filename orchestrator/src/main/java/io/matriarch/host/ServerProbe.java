@@ -7,13 +7,16 @@ import io.matriarch.http.wire.StateBody;
 import io.matriarch.http.wire.WireJson;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.tls.TlsContexts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * What the server at the configured address says of itself and its clusters.
@@ -22,12 +25,17 @@ import java.util.TreeMap;
  */
 record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> clusters) {
 
-    static ServerProbe of(MatriarchConfig.Http config) {
+    static ServerProbe of(MatriarchConfig whole) {
+        var config = whole.http();
         var listen = config.listen();
-        var url = "http://"
+        var url = config.scheme() + "://"
                 + (List.of("0.0.0.0", "::").contains(listen.host()) ? new Listen("127.0.0.1", listen.port()) : listen);
-        var api = new HttpCall(url, config.token().map(token -> "Bearer " + token.value()), Optional.empty());
         try {
+            var trust = config.tls()
+                    ? Optional.of(TlsContexts.trusting(Files.readString(whole.caFile()))
+                            .getSocketFactory())
+                    : Optional.<SSLSocketFactory>empty();
+            var api = new HttpCall(url, config.token().map(token -> "Bearer " + token.value()), trust);
             var ready = api.get("/readyz").status();
             if (ready != 200) {
                 return failed(

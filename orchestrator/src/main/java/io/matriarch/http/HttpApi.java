@@ -16,7 +16,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -40,6 +39,7 @@ public final class HttpApi implements AutoCloseable {
                 Thread.ofVirtual().name("http-blocking-", 0).factory());
         var journal = new Journal(ports.log(), blocking);
         this.metrics = new Metrics(ports.gateway(), ports.log(), blocking);
+        ports.tls().authority().ifPresent(authority -> metrics.reportCaExpiry(authority.notAfter()));
         var access = ports.access();
         this.routes = routes(ports, journal, metrics, new JournalResource(backup, access.audit(), blocking));
         routes.addAll(new TokenResource(access.tokens(), ports.clock(), SecureChance.system(), blocking)
@@ -69,6 +69,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new AuditResource(ports.gateway(), journal).routes());
         routes.addAll(new IncidentResource(new IncidentLogs(journal), ports.clock()).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
+        routes.addAll(new CaResource(ports.tls()).routes());
         routes.addAll(backups.routes());
         return routes;
     }
@@ -93,7 +94,7 @@ public final class HttpApi implements AutoCloseable {
             ActorSystem<?> system, HttpSettings settings, BackupFile.Source backup, HttpPorts ports) {
         var api = new HttpApi(system, settings, backup, ports);
         return api.connections
-                .bind(settings.host(), settings.port(), Optional.empty())
+                .bind(settings.host(), settings.port(), ports.tls().endpoint().map(endpoint -> endpoint::accepting))
                 .thenApply(binding -> new Running(binding, api, system))
                 .whenComplete((running, failure) -> {
                     if (failure != null) {

@@ -24,9 +24,10 @@ public record HttpPorts(
         BooleanSupplier ready,
         InstantSource clock,
         IdempotencyKeys keys,
-        AccessPorts access) {
+        AccessPorts access,
+        ApiTls tls) {
 
-    /** With named tokens in memory, and no audit log. */
+    /** With named tokens in memory, no audit log and no CA. */
     public HttpPorts(
             ClusterGateway gateway,
             EventLog log,
@@ -36,7 +37,7 @@ public record HttpPorts(
             BooleanSupplier ready,
             InstantSource clock,
             IdempotencyKeys keys) {
-        this(gateway, log, feed, secrets, etcd, ready, clock, keys, AccessPorts.inMemory());
+        this(gateway, log, feed, secrets, etcd, ready, clock, keys, AccessPorts.inMemory(), ApiTls.NONE);
     }
 
     /** With idempotency keys in memory. */

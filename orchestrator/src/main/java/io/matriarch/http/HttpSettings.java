@@ -3,6 +3,7 @@ package io.matriarch.http;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.Secret;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,8 +12,10 @@ import java.util.Optional;
  * @param host a name or an address; with no token it has to be the machine's own loopback
  * @param port 0 for any free one
  * @param token what callers have to show as {@code Authorization: Bearer}; nobody has to when absent
+ * @param tls whether it speaks HTTPS in place of HTTP
+ * @param names for its certificate, besides the addresses that it listens on
  */
-public record HttpSettings(String host, int port, Optional<Secret> token) {
+public record HttpSettings(String host, int port, Optional<Secret> token, boolean tls, List<String> names) {
 
     /** Where a server listens when nobody says otherwise. */
     public static final int DEFAULT_PORT = 7400;
@@ -24,6 +27,11 @@ public record HttpSettings(String host, int port, Optional<Secret> token) {
                 token.isPresent() || isLoopback(host),
                 "the HTTP API would listen on %s without authentication; set matriarch.http.token, or listen on 127.0.0.1",
                 host);
+    }
+
+    /** For plain HTTP. */
+    public HttpSettings(String host, int port, Optional<Secret> token) {
+        this(host, port, token, false, List.of());
     }
 
     /** Whether {@code host} can be reached from this machine only; a name other than localhost is never looked up. */

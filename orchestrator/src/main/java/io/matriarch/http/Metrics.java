@@ -22,6 +22,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,13 @@ final class Metrics implements AutoCloseable {
                 .register(registry);
         outages = MultiGauge.builder("matriarch.last.outage")
                 .description("Write outage of the last failover or switchover")
+                .baseUnit("seconds")
+                .register(registry);
+    }
+
+    void reportCaExpiry(Instant notAfter) {
+        Gauge.builder("matriarch.ca.not.after", notAfter::getEpochSecond)
+                .description("When the CA expires, as a Unix time")
                 .baseUnit("seconds")
                 .register(registry);
     }

@@ -12,8 +12,10 @@ import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.cluster.sharding.ShardedClusters;
 import io.matriarch.http.AccessPorts;
+import io.matriarch.http.ApiTls;
 import io.matriarch.http.HttpApi;
 import io.matriarch.http.HttpPorts;
+import io.matriarch.http.HttpSettings;
 import io.matriarch.lease.EtcdLeaderWatch;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.JournalCopy;
@@ -32,6 +34,8 @@ import io.matriarch.signpost.OrchestratorTargets;
 import io.matriarch.signpost.SignpostKeeper;
 import io.matriarch.ssh.ConfigurationGuard;
 import io.matriarch.ssh.SshConnector;
+import io.matriarch.tls.CertificateAuthority;
+import io.matriarch.tls.TlsEndpoint;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -67,6 +71,7 @@ public final class Orchestrator implements AutoCloseable {
     private final AtomicBoolean ready = new AtomicBoolean();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private InetSocketAddress address = InetSocketAddress.createUnresolved("localhost", 0);
+    private String trustedPem = "";
 
     private Orchestrator() {}
 
@@ -99,7 +104,7 @@ public final class Orchestrator implements AutoCloseable {
         var eventLog = new JdbcEventLog(journal.dataSource());
         var secrets = encryption.store();
         var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
-        log.info("the CA is valid until {}", authority.notAfter());
+        trustedPem = authority.trustedPem();
         var leaders = keep(new EtcdLeaderWatch(settings.installation().etcd(), Ticker.system()));
         var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system(), authority);
         var connector =
@@ -134,7 +139,8 @@ public final class Orchestrator implements AutoCloseable {
                                 InstantSource.system(),
                                 new KeyedFingerprints(
                                         new JdbcIdempotencyKeys(journal.dataSource()), secrets, SecureChance.system()),
-                                AccessPorts.in(journal.dataSource()))),
+                                AccessPorts.in(journal.dataSource()),
+                                apiTls(settings, authority))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
@@ -148,10 +154,19 @@ public final class Orchestrator implements AutoCloseable {
                         settings.targets().resolve("matriarch").resolve("orchestrators.yml"),
                         address,
                         settings.remoteHost(),
-                        () -> hosts(Cluster.get(system))),
+                        () -> hosts(Cluster.get(system)),
+                        settings.http().tls()),
                 Pause.real()));
         keep(Forgetting.begin(clusters, eventLog, secrets, Pause.real()));
         keep(WarmUp.begin(Pause.real()));
+    }
+
+    private static ApiTls apiTls(OrchestratorSettings settings, CertificateAuthority authority) {
+        var https = Optional.of(settings.http()).filter(HttpSettings::tls);
+        return new ApiTls(
+                Optional.of(authority),
+                https.map(http -> TlsEndpoint.server(
+                        authority, "Matriarch API", ApiNames.of(http.host(), http.names()), InstantSource.system())));
     }
 
     /** Every registered cluster is asked once: those answers mean that the journal works and all are recovered. */
@@ -221,6 +236,11 @@ public final class Orchestrator implements AutoCloseable {
     /** Completes when the actor system has stopped: after {@link #close}, or because this node was removed from its cluster. */
     CompletionStage<Void> whenTerminated() {
         return terminated;
+    }
+
+    /** The root certificates that its clients need. */
+    String trustedPem() {
+        return trustedPem;
     }
 
     /** Where the HTTP API listens. */

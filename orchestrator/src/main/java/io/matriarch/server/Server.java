@@ -67,10 +67,12 @@ public final class Server {
             var agent = ShippedAgent.extractTo(config.dataDirectory().resolve("agent"));
             var orchestrator = Orchestrator.start(settings(config, agent));
             agent.removeOtherBuilds();
+            CaFile.write(config.caFile(), orchestrator.trustedPem());
             var stopping = new AtomicBoolean();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(orchestrator, stopping), "stop"));
             err.printf(
-                    "matriarch server listens on http://%s:%d%n",
+                    "matriarch server listens on %s://%s:%d%n",
+                    config.http().scheme(),
                     orchestrator.address().getHostString(),
                     orchestrator.address().getPort());
             orchestrator.whenTerminated().toCompletableFuture().join();
@@ -102,7 +104,12 @@ public final class Server {
         var listen = config.http().listen();
         var remote = config.cluster().listen();
         return new OrchestratorSettings(
-                new HttpSettings(listen.host(), listen.port(), token(config.http())),
+                new HttpSettings(
+                        listen.host(),
+                        listen.port(),
+                        token(config.http()),
+                        config.http().tls(),
+                        config.http().names()),
                 config.journalConfig(),
                 ssh(config.ssh()),
                 new AgentInstallation(

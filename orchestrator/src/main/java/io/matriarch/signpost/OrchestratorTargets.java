@@ -18,6 +18,7 @@ public final class OrchestratorTargets {
     private final InetSocketAddress http;
     private final String self;
     private final Supplier<? extends Collection<String>> all;
+    private final boolean https;
     private final TreeSet<String> known = new TreeSet<>();
 
     /**
@@ -27,6 +28,13 @@ public final class OrchestratorTargets {
      */
     public OrchestratorTargets(
             Path file, InetSocketAddress http, String self, Supplier<? extends Collection<String>> all) {
+        this(file, http, self, all, false);
+    }
+
+    /** @param https whether all of them serve HTTPS */
+    public OrchestratorTargets(
+            Path file, InetSocketAddress http, String self, Supplier<? extends Collection<String>> all, boolean https) {
+        this.https = https;
         this.file = file;
         this.http = http;
         this.self = self;
@@ -47,8 +55,13 @@ public final class OrchestratorTargets {
                 ? http.getAddress().getHostAddress()
                 : host;
         return """
-                - labels: { cls: "matriarch", ins: "matriarch-%s", ip: "%s", job: "matriarch" }
+                - labels: { cls: "matriarch", ins: "matriarch-%s", ip: "%s", job: "matriarch"%s }
                   targets: ["%s:%d"]
-                """.formatted(host, host, answersAt.contains(":") ? "[" + answersAt + "]" : answersAt, http.getPort());
+                """.formatted(
+                        host,
+                        host,
+                        https ? ", __scheme__: \"https\"" : "",
+                        answersAt.contains(":") ? "[" + answersAt + "]" : answersAt,
+                        http.getPort());
     }
 }

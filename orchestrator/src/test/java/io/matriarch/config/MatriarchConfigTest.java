@@ -71,6 +71,8 @@ class MatriarchConfigTest {
                         "etcd.password",
                         "etcd.user",
                         "http.listen",
+                        "http.names",
+                        "http.tls",
                         "http.token",
                         "http.token-file",
                         "journal.key-file",
@@ -87,7 +89,11 @@ class MatriarchConfigTest {
                         "ssh.jump-host",
                         "ssh.known-hosts",
                         "ssh.port",
-                        "ssh.user");
+                        "ssh.user",
+                        "tls.ca-certificate-file",
+                        "tls.ca-key-file",
+                        "tls.trusted-file",
+                        "tls.validity");
     }
 
     @Test

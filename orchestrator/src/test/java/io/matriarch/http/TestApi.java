@@ -26,9 +26,11 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.runtime.SecureChance;
 import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.FakeTokens;
 import io.matriarch.testing.MemorySecrets;
+import io.matriarch.tls.CertificateAuthority;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,6 +53,7 @@ public final class TestApi implements AutoCloseable {
     public static final InstanceId TWO = CLUSTER.instance(2);
     public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
+    private static final CertificateAuthority CA = CertificateAuthority.create("test", START, SecureChance.system());
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public final FakeClusters clusters;
@@ -94,7 +97,8 @@ public final class TestApi implements AutoCloseable {
                                 () -> ready,
                                 clock,
                                 keys,
-                                new AccessPorts(tokens, AuditLog.EMPTY)))
+                                new AccessPorts(tokens, AuditLog.EMPTY),
+                                new ApiTls(Optional.of(CA), Optional.empty())))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }

@@ -1,0 +1,16 @@
+package io.matriarch.http;
+
+import io.matriarch.tls.CertificateAuthority;
+import io.matriarch.tls.TlsEndpoint;
+import java.util.Optional;
+
+/**
+ * The API's part in TLS.
+ *
+ * @param authority the CA that it exports
+ * @param endpoint absent for plain HTTP
+ */
+public record ApiTls(Optional<CertificateAuthority> authority, Optional<TlsEndpoint> endpoint) {
+
+    public static final ApiTls NONE = new ApiTls(Optional.empty(), Optional.empty());
+}

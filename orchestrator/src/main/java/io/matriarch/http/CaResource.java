@@ -1,0 +1,23 @@
+package io.matriarch.http;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.http.wire.CaBody;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The root certificates that clients need to verify PostgreSQL, PgBouncer and the API. */
+record CaResource(ApiTls tls) {
+
+    List<Route> routes() {
+        return List.of(Route.get("/v1/ca", this::get).checkingScope());
+    }
+
+    private CompletionStage<HttpResponse> get(Call call) {
+        call.allowing();
+        var authority =
+                tls.authority().orElseThrow(() -> new Rejection(Fault.NO_SUCH_RESOURCE, "this server has no CA"));
+        return CompletableFuture.completedStage(
+                Answers.json(200, new CaBody(authority.trustedPem(), authority.notAfter())));
+    }
+}
