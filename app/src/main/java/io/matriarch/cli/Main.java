@@ -114,6 +114,7 @@ public final class Main implements Runnable {
             new ResumeCommand(shell),
             new RestartCommand(shell),
             new ReinitCommand(shell),
+            new RotateCommand(shell),
             new BackupCommand(shell),
             new BackupsCommand(shell),
             new RestoreCommand(shell),

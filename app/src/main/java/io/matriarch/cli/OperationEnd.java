@@ -31,6 +31,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.PasswordRotationCompleted;
+import io.matriarch.protocol.event.PasswordRotationStarted;
+import io.matriarch.protocol.event.PasswordsDistributed;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -68,6 +72,10 @@ sealed interface OperationEnd {
             case InstanceTaskFailed e -> failed(operation, e.operation(), e.reason());
             case RolloutCompleted e -> done(operation, e.operation());
             case RolloutAbandoned e -> failed(operation, e.operation(), e.reason());
+            case PasswordRotationCompleted e -> done(operation, e.operation());
+            case PasswordRotationAbandoned e -> failed(operation, e.operation(), e.reason());
+            case PasswordRotationStarted e -> Optional.empty();
+            case PasswordsDistributed e -> Optional.empty();
             case ClusterRemoved e -> done(operation, e.operation());
             case ClusterRemovalStarted e ->
                 e.operation().equals(operation)

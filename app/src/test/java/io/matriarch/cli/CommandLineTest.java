@@ -560,6 +560,7 @@ class CommandLineTest {
                 "resume",
                 "restart",
                 "reinit",
+                "rotate",
                 "remove",
                 "events",
                 "replay"

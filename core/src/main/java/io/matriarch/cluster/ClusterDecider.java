@@ -116,6 +116,7 @@ public final class ClusterDecider {
                         : startTask(c.instance(), TaskKind.REINIT);
             case ClusterCommand.Backup c -> backup(c.type());
             case ClusterCommand.Restore c -> restore(c);
+            case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
         };
     }
 

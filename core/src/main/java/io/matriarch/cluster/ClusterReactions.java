@@ -89,7 +89,9 @@ public final class ClusterReactions {
 
     /** Whether nothing is under way, and by the last word of each instance it is as it should be. */
     static boolean isAllWell(ClusterState state, Observations seen) {
-        if (!isCalm(state) || state.rollout().isPresent()) {
+        if (!isCalm(state)
+                || state.rollout().isPresent()
+                || RotationProgress.busy(state).isPresent()) {
             return false;
         }
         for (var instance : state.instances().values()) {
@@ -193,6 +195,9 @@ public final class ClusterReactions {
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(Relief.events(state, leader, seen, now, ids));
+        }
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+            RotationProgress.event(state, leader, seen, now).ifPresent(events::add);
         }
         return new Reaction(FirstWrite.superseding(state, events, now), assessed.needs());
     }

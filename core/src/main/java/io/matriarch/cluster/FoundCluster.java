@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.evidence.Evidence;
@@ -170,7 +171,11 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
     private List<OperationId> unfinished() {
         var changes = Stream.concat(state.change().stream(), state.leader().flatMap(Leadership::unfinished).stream());
         var tasks = state.instances().values().stream().flatMap(instance -> instance.task().stream());
-        return Stream.concat(changes.map(LeadershipChange::operation), tasks.map(InstanceTask::operation))
+        return Stream.of(
+                        changes.map(LeadershipChange::operation),
+                        tasks.map(InstanceTask::operation),
+                        state.rotation().flatMap(PasswordRotation::running).stream())
+                .flatMap(operations -> operations)
                 .toList();
     }
 

@@ -37,6 +37,7 @@ final class Pausing {
         return Stream.of(change, rollout, tasks)
                 .<Refusal>flatMap(busy -> busy)
                 .findFirst()
+                .or(() -> RotationProgress.busy(state))
                 .or(() -> Optional.<Refusal>of(new Refusal.NotReady(state.name(), "it has no leader yet"))
                         .filter(_ -> state.leader().isEmpty()));
     }

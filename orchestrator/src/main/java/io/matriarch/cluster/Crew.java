@@ -16,6 +16,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
@@ -164,7 +165,8 @@ final class Crew {
                 state.former(),
                 state.paused(),
                 state.handsOff().isPresent(),
-                state.replacesUntil());
+                state.replacesUntil(),
+                state.rotation().map(PasswordRotation::step));
     }
 
     /** Returns whether nobody has to be told later. */

@@ -62,7 +62,7 @@ final class CommandResource {
         return Route.post(template, handler).requiring(ApiRole.OPERATOR);
     }
 
-    private Route.Handler carryOut(Function<Call, ClusterCommand> reading) {
+    Route.Handler carryOut(Function<Call, ClusterCommand> reading) {
         return call -> {
             var cluster = call.cluster();
             var command = reading.apply(call);
@@ -89,7 +89,7 @@ final class CommandResource {
         };
     }
 
-    private static ClusterCommand bare(Call call, ClusterCommand command) {
+    static ClusterCommand bare(Call call, ClusterCommand command) {
         Bodies.read(call.allowing(), NoBody.class);
         return command;
     }

@@ -11,6 +11,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.secret.SystemPasswords;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,8 @@ final class DeclaredSecrets {
                     () -> declared.ownPasswords()
                             .forEach((name, password) -> secrets.put(spec.name(), name, password)));
         });
+        new SystemPasswords(secrets)
+                .recordDeclared(spec.name(), declared.ownPasswords().keySet());
         declared.baselines().forEach((database, sql) -> secrets.put(spec.name(), SecretNames.baseline(database), sql));
         var settings = spec.settings()
                 .withRoles(spec.settings().roles().stream()

@@ -2,6 +2,7 @@ package io.matriarch.node;
 
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param paused whether no failover is decided for now
  * @param handsOff whether its agent is to start and reconfigure nothing
  * @param replacesUntil a configuration on the host that was issued up to then may be replaced, even if this journal has not issued it
+ * @param rotation of the last password rotation
  */
 public record NodeProfile(
         InstanceId instance,
@@ -29,7 +31,22 @@ public record NodeProfile(
         Optional<SystemIdentifier> former,
         boolean paused,
         boolean handsOff,
-        Optional<Instant> replacesUntil) {
+        Optional<Instant> replacesUntil,
+        Optional<PasswordRotation.Step> rotation) {
+
+    /** Of a cluster whose passwords were never rotated. */
+    public NodeProfile(
+            InstanceId instance,
+            NodeAddress address,
+            ClusterSettings settings,
+            List<Member> members,
+            LeaseTimings lease,
+            Optional<SystemIdentifier> former,
+            boolean paused,
+            boolean handsOff,
+            Optional<Instant> replacesUntil) {
+        this(instance, address, settings, members, lease, former, paused, handsOff, replacesUntil, Optional.empty());
+    }
 
     /** Of a cluster that was never adopted. */
     public NodeProfile(

@@ -1,7 +1,7 @@
 /**
- * What an orchestrator does with the secret store: when several orchestrators start to encrypt it. May not know HTTP or SSH.
+ * What an orchestrator does with the secret store: the rotation of system passwords, and when several orchestrators start to encrypt. May not know HTTP or SSH.
  *
- * <p>Open {@link io.matriarch.secret.SharedKeyAgreement} first.
+ * <p>Open {@link io.matriarch.secret.SystemPasswords} first.
  */
 @NullMarked
 package io.matriarch.secret;

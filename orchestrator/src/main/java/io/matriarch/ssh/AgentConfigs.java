@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.secret.SystemPasswords;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,6 +44,12 @@ final class AgentConfigs {
     }
 
     private AgentConfig declared(NodeProfile profile) {
+        var change = new SystemPasswords(secrets).advance(profile);
+        var config = withCurrentPasswords(profile);
+        return change.map(config::with).orElse(config);
+    }
+
+    private AgentConfig withCurrentPasswords(NodeProfile profile) {
         var cluster = profile.instance().cluster();
         return new AgentConfig(
                 profile.instance(),

@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.secret.SystemPasswords;
 import io.matriarch.tls.CertificateAuthority;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -108,6 +109,7 @@ public final class ConfigurationGuard {
             return;
         }
         var hasOtherPasswords = !hasStoredPasswords(host);
+        new SystemPasswords(secrets).adopt(profile, host.config());
         host.systemPasswords().forEach((name, password) -> secrets.put(cluster, name, password));
         secrets.put(
                 cluster, SecretNames.FROM_HOSTS, new Secret(profile.instance().value()));

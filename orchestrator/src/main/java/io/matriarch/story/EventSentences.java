@@ -33,6 +33,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.PasswordRotationCompleted;
+import io.matriarch.protocol.event.PasswordRotationStarted;
+import io.matriarch.protocol.event.PasswordsDistributed;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -157,6 +161,19 @@ public final class EventSentences {
                                                         .map(InstanceId::value)
                                                         .collect(Collectors.joining(", ")));
             case RolloutAbandoned e -> "parameter rollout aborted: %s".formatted(e.reason());
+            case PasswordRotationStarted e ->
+                "rotating the passwords of %s%s"
+                        .formatted(
+                                listed(e.roles()),
+                                e.note().map(note -> "; " + note).orElse(""));
+            case PasswordsDistributed e ->
+                "the agents of all running servers have the new replication password; changing the roles";
+            case PasswordRotationCompleted e ->
+                e.pending().isEmpty()
+                        ? "password rotation completed"
+                        : "password rotation completed; pending on %s until an orchestrator reaches the agent"
+                                .formatted(listed(e.pending()));
+            case PasswordRotationAbandoned e -> "password rotation aborted: %s".formatted(e.reason());
             case ClusterPaused e ->
                 e.handsOff().isPresent()
                         ? "automatic failover paused; agents will not start or reconfigure anything"
@@ -223,6 +240,10 @@ public final class EventSentences {
             case RolloutStarted e -> List.of();
             case RolloutCompleted e -> List.of();
             case RolloutAbandoned e -> List.of();
+            case PasswordRotationStarted e -> List.of();
+            case PasswordsDistributed e -> List.of();
+            case PasswordRotationCompleted e -> List.of();
+            case PasswordRotationAbandoned e -> List.of();
             case PromotionStarted e -> List.of();
             case ClusterPaused e -> List.of();
             case ClusterResumed e -> List.of();
@@ -323,5 +344,9 @@ public final class EventSentences {
 
     private static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static String listed(List<?> names) {
+        return names.stream().map(Object::toString).collect(Collectors.joining(", "));
     }
 }

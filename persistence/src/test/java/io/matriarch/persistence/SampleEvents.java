@@ -36,6 +36,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.PasswordRotationCompleted;
+import io.matriarch.protocol.event.PasswordRotationStarted;
+import io.matriarch.protocol.event.PasswordsDistributed;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -184,6 +188,14 @@ public final class SampleEvents {
                 new InstanceTaskStarted(operation(11), TWO, TaskKind.RESTART, at(30)).because("it waits for that"),
                 new RolloutCompleted(operation(10), List.of(ONE, TWO), at(31)),
                 new RolloutAbandoned(operation(10), "pg-test-2 did not come back", at(31)),
+                new PasswordRotationStarted(
+                        operation(20),
+                        List.of(new RoleName("postgres"), new RoleName("replicator")),
+                        Optional.of("dbuser_monitor keeps its password"),
+                        at(31)),
+                new PasswordsDistributed(operation(20), at(31)),
+                new PasswordRotationCompleted(operation(20), List.of(TWO), at(31)),
+                new PasswordRotationAbandoned(operation(20), "no password was changed", at(31)),
                 new PromotionStarted(
                         operation(11),
                         new Epoch(6),

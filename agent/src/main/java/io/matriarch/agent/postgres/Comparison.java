@@ -22,6 +22,7 @@ final class Comparison {
 
     private final Home home;
     private final Supplier<ServerSettings> settings;
+    private final ReplicationLogin login;
     private final DataInspection inspection;
     private final OwnWal wal;
     private final Supplier<Optional<PostgresReport>> look;
@@ -34,6 +35,7 @@ final class Comparison {
     Comparison(
             Home home,
             Supplier<ServerSettings> settings,
+            ReplicationLogin login,
             DataInspection inspection,
             OwnWal wal,
             Supplier<Optional<PostgresReport>> look,
@@ -43,6 +45,7 @@ final class Comparison {
             Ticker ticker) {
         this.home = home;
         this.settings = settings;
+        this.login = login;
         this.inspection = inspection;
         this.wal = wal;
         this.look = look;
@@ -55,12 +58,7 @@ final class Comparison {
     /** The way to ask a leader about its past; the caller closes it. */
     LeaderHistory historyOf(Upstream leader) {
         var now = settings.get();
-        return new LeaderHistory(
-                leader,
-                new ServerTls(now, home.secrets()).towards(leader),
-                now.cluster().inside().replicationRole(),
-                now.replicationPassword(),
-                ticker);
+        return new LeaderHistory(leader, new ServerTls(now, home.secrets()).towards(leader), settings, login, ticker);
     }
 
     /**

@@ -3,10 +3,12 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.FixedParameters;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -399,8 +401,7 @@ record Configuration(
     }
 
     /** Libpq's password file. */
-    String passwordFileText() {
-        return "*:*:*:" + Quoting.passwordField(replicator()) + ":"
-                + Quoting.passwordField(settings.replicationPassword().value()) + "\n";
+    static String passwordFileText(RoleName role, Secret password) {
+        return "*:*:*:" + Quoting.passwordField(role.value()) + ":" + Quoting.passwordField(password.value()) + "\n";
     }
 }

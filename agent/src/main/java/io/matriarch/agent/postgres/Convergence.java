@@ -120,9 +120,13 @@ final class Convergence {
     static List<SqlStep> forMembers(Connection connection, ServerSettings settings) throws SQLException {
         var steps = new ArrayList<>(forSlots(connection, settings, true));
         var replicator = settings.cluster().inside().replicationRole();
+        var roles = RoleConvergence.read(connection);
+        // The primary that was to set it may have failed first.
+        settings.passwordChange()
+                .ifPresent(_ -> steps.addAll(RoleConvergence.planSuperuser(roles, settings.postgresPassword())));
         steps.addAll(RoleConvergence.planReplicator(
                 replicator,
-                RoleConvergence.read(connection),
+                roles,
                 RoleConvergence.withheld(connection, replicator),
                 settings.replicationPassword(),
                 major(connection)));

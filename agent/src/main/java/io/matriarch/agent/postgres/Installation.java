@@ -33,6 +33,7 @@ final class Installation {
     private final DeclaredParameters parameters;
     private final Certificate certificate;
     private final AutoConfiguration altered;
+    private final ReplicationLogin login;
 
     Installation(Home home, OsAccount account, ServerFiles files, Commands commands, DeclaredParameters parameters) {
         this.home = home;
@@ -42,6 +43,11 @@ final class Installation {
         backrest = new BackrestFiles(home);
         certificate = new Certificate(home, commands, files);
         altered = new AutoConfiguration(home.data(), files);
+        login = new ReplicationLogin(passwordFile(), files);
+    }
+
+    ReplicationLogin login() {
+        return login;
     }
 
     Path passwordFile() {
@@ -87,7 +93,7 @@ final class Installation {
     /** Everything around the data directory. */
     void prepare(ServerSettings settings) throws IOException {
         installCertificate(settings);
-        files.write(passwordFile(), configuration(settings).passwordFileText());
+        login.writeFile(settings);
     }
 
     /** What clients are shown who encrypt. */
@@ -135,8 +141,11 @@ final class Installation {
         certify(settings);
         var configuration = configuration(settings, waitsFor, delays);
         // libpq reads it at every connection: a WAL receiver that is just coming up gets to nobody any more.
-        files.configure(
-                passwordFile(), role instanceof StartAs.StandbyOfNobody ? "" : configuration.passwordFileText());
+        if (role instanceof StartAs.StandbyOfNobody) {
+            login.emptyFile();
+        } else {
+            login.writeFile(settings);
+        }
         configureBackups(settings, configuration.sockets());
         var ignored = configuration.ignoredParameters();
         if (!ignored.isEmpty()) {

@@ -1,9 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Ticker;
@@ -15,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Asks a leader for its past, by the replication protocol: that knows the timeline of a promotion at once, where pg_control only
@@ -28,26 +27,34 @@ final class LeaderHistory implements AutoCloseable {
     private static final Duration READ = Duration.ofSeconds(30);
 
     private final Sql sql;
+    private final Supplier<ServerSettings> settings;
+    private final ReplicationLogin login;
 
-    /** @param replicator as whom to ask */
     LeaderHistory(
-            Upstream leader, ServerTls.Client tls, RoleName replicator, Secret replicationPassword, Ticker ticker) {
-        var target = new Sql.Target(
+            Upstream leader,
+            ServerTls.Client tls,
+            Supplier<ServerSettings> settings,
+            ReplicationLogin login,
+            Ticker ticker) {
+        this.settings = settings;
+        this.login = login;
+        Supplier<Sql.Target> target = () -> new Sql.Target(
                 leader.address(),
                 leader.port(),
                 Configuration.SUPERUSER,
-                replicator.value(),
-                replicationPassword,
+                settings.get().cluster().inside().replicationRole().value(),
+                login.password(settings.get()),
                 Optional.empty(),
                 AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
                 tls,
                 true,
                 Optional.empty());
-        sql = new Sql(() -> target, ticker);
+        sql = new Sql(target, ticker);
     }
 
+    /** The first question of a comparison or a clone, so it also finds the password that this server accepts. */
     Sql.Answer<Fitness.Past> past() {
-        return sql.ask(ANSWER, LeaderHistory::past);
+        return login.ask(settings, () -> sql.ask(ANSWER, LeaderHistory::past));
     }
 
     /** Whether pg_control names the timeline that it writes, which it does from the first checkpoint after a promotion on. */

@@ -127,6 +127,7 @@ public final class LocalPostgres implements PostgresServer {
         comparison = new Comparison(
                 home,
                 () -> this.settings,
+                installation.login(),
                 inspection,
                 wal,
                 () -> postmaster
@@ -390,6 +391,7 @@ public final class LocalPostgres implements PostgresServer {
             if (!handsOff) {
                 takeBackAlterations();
                 expireQuarantine();
+                installation.login().observed(said, settings);
             }
             var report = rejoining.withQuarantine(wal.complete(said, patience));
             wal.saw(report);
@@ -397,7 +399,8 @@ public final class LocalPostgres implements PostgresServer {
             return parameters.complete(
                     complete,
                     settings.cluster().majorVersion(),
-                    Optional.ofNullable(contents),
+                    Optional.ofNullable(contents)
+                            .map(made -> report.mayBeWritable() ? made : confirmingPasswords(made)),
                     installation.alterations());
         }
         if (postmaster.running().isEmpty()) {
@@ -495,8 +498,14 @@ public final class LocalPostgres implements PostgresServer {
         var shortfalls = writes ? convergence.shortfalls() : Optional.of(List.<Shortfall>of());
         shortfalls
                 .filter(found -> !moreToCome || found.stream().noneMatch(Shortfall::wantsSoftware))
-                .ifPresent(found -> contents = contents(found, access));
+                .ifPresent(found ->
+                        contents = writes ? confirmingPasswords(contents(found, access)) : contents(found, access));
         return inside instanceof Outcome.Done ? access : inside;
+    }
+
+    /** A standby confirms the passwords that it knows, a primary those that it has set. */
+    private ContentsReport confirmingPasswords(ContentsReport made) {
+        return settings.passwordChange().map(made::confirming).orElse(made);
     }
 
     private ContentsReport contents(List<Shortfall> inside, Outcome access) {

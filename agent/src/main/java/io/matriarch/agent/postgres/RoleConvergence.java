@@ -147,6 +147,18 @@ final class RoleConvergence {
         return steps;
     }
 
+    /** Only its password. */
+    static List<SqlStep> planSuperuser(Map<RoleName, Present> present, Secret password) {
+        var name = new RoleName(Configuration.SUPERUSER);
+        return isPasswordOf(present.get(name), password) ? List.of() : List.of(setPassword(name, password));
+    }
+
+    private static SqlStep setPassword(RoleName role, Secret password) {
+        return new SqlStep(
+                "role " + role,
+                "ALTER ROLE " + Quoting.identifier(role.value()) + " PASSWORD " + Quoting.literal(verifier(password)));
+    }
+
     /**
      * All declared roles: first every role, then who belongs to whom.
      *
@@ -228,8 +240,7 @@ final class RoleConvergence {
             steps.add(new SqlStep(object, "ALTER ROLE " + role + attributes(spec)));
         }
         password.filter(secret -> !isPasswordOf(present, secret))
-                .ifPresent(secret -> steps.add(
-                        new SqlStep(object, "ALTER ROLE " + role + " PASSWORD " + Quoting.literal(verifier(secret)))));
+                .ifPresent(secret -> steps.add(setPassword(spec.name(), secret)));
         spec.comment()
                 .filter(comment ->
                         present == null || !present.comment().orElse("").equals(comment))

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.PasswordChange;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.DatabaseName;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  *
  * @param former the system of the cluster that had this name before, whose data were deleted
  * @param tls absent where the cluster uses no issued certificates
+ * @param passwordChange absent where the system passwords were never rotated
  */
 public record ServerSettings(
         InstanceId instance,
@@ -36,7 +38,36 @@ public record ServerSettings(
         BackupSecrets backupSecrets,
         SortedMap<DatabaseName, Secret> baselines,
         Optional<SystemIdentifier> former,
-        Optional<TlsConfig> tls) {
+        Optional<TlsConfig> tls,
+        Optional<PasswordChange> passwordChange) {
+
+    /** Of a cluster whose passwords were never rotated. */
+    public ServerSettings(
+            InstanceId instance,
+            NodeAddress address,
+            ClusterSettings cluster,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            BackupSecrets backupSecrets,
+            SortedMap<DatabaseName, Secret> baselines,
+            Optional<SystemIdentifier> former,
+            Optional<TlsConfig> tls) {
+        this(
+                instance,
+                address,
+                cluster,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                tls,
+                Optional.empty());
+    }
 
     public ServerSettings {
         members = List.copyOf(members);
@@ -115,7 +146,8 @@ public record ServerSettings(
                 config.backupSecrets().orElse(BackupSecrets.NONE),
                 config.baselines().orElseGet(TreeMap::new),
                 config.former(),
-                config.tls());
+                config.tls(),
+                config.passwordChange());
     }
 
     /** The same server with another certificate. */
@@ -131,7 +163,8 @@ public record ServerSettings(
                 backupSecrets,
                 baselines,
                 former,
-                Optional.of(other));
+                Optional.of(other),
+                passwordChange);
     }
 
     /** The same server with other settings of its cluster. */
@@ -147,6 +180,7 @@ public record ServerSettings(
                 backupSecrets,
                 baselines,
                 former,
-                tls);
+                tls,
+                passwordChange);
     }
 }

@@ -52,6 +52,7 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Failover(Optional.empty(), true),
                 new ClusterCommand.Pause(),
                 new ClusterCommand.Resume(),
+                new ClusterCommand.Rotate(),
                 new ClusterCommand.Restart(instance(1)),
                 new ClusterCommand.Reinit(instance(2)),
                 new ClusterCommand.Backup(BackupType.DIFF),

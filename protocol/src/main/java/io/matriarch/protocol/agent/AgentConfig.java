@@ -34,6 +34,7 @@ import java.util.TreeMap;
  * @param handsOff true while the agent is to start and reconfigure nothing; absent otherwise
  * @param issuedAt when the orchestrator issued it, by which a journal that is older than this file is recognized; absent in files of earlier releases
  * @param tls absent where the cluster uses no issued certificates
+ * @param passwordChange absent where the system passwords were never rotated
  */
 public record AgentConfig(
         InstanceId instance,
@@ -54,7 +55,52 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdAccess> etcdAccess,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> issuedAt,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsConfig> tls) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsConfig> tls,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordChange> passwordChange) {
+
+    /** Of a cluster whose passwords were never rotated. */
+    public AgentConfig(
+            InstanceId instance,
+            NodeAddress address,
+            String baseDirectory,
+            Optional<String> binDirectory,
+            List<String> etcdEndpoints,
+            LeaseTimings lease,
+            ClusterSettings settings,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            Optional<BackupSecrets> backupSecrets,
+            Optional<SortedMap<DatabaseName, Secret>> baselines,
+            Optional<SystemIdentifier> former,
+            Optional<Boolean> paused,
+            Optional<EtcdAccess> etcdAccess,
+            Optional<Boolean> handsOff,
+            Optional<Instant> issuedAt,
+            Optional<TlsConfig> tls) {
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                issuedAt,
+                tls,
+                Optional.empty());
+    }
 
     public AgentConfig {
         etcdEndpoints = List.copyOf(etcdEndpoints);
@@ -93,7 +139,8 @@ public record AgentConfig(
                 etcdAccess,
                 handsOff,
                 Optional.of(time),
-                tls);
+                tls,
+                passwordChange);
     }
 
     /** The same with a certificate. */
@@ -117,7 +164,8 @@ public record AgentConfig(
                 etcdAccess,
                 handsOff,
                 issuedAt,
-                Optional.of(other));
+                Optional.of(other),
+                passwordChange);
     }
 
     /** Without a certificate. */
@@ -261,7 +309,8 @@ public record AgentConfig(
                 etcdAccess,
                 Optional.of(true),
                 issuedAt,
-                tls);
+                tls,
+                passwordChange);
     }
 
     /** Of a cluster whose backups need no secrets. */
@@ -294,5 +343,30 @@ public record AgentConfig(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    /** The same during or after a password rotation. */
+    public AgentConfig with(PasswordChange change) {
+        return new AgentConfig(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                issuedAt,
+                tls,
+                Optional.of(change));
     }
 }

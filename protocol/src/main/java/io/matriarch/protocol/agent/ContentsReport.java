@@ -1,15 +1,26 @@
 package io.matriarch.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What came of bringing the inside of a running server to what is declared: roles, databases, privileges, and who may connect.
  *
  * @param declared {@link ClusterSettings#contentsMark} of the settings that it was last brought to
  * @param shortfalls what could not be made; tried again from time to time
+ * @param passwords the {@link PasswordChange#mark} of the passwords that a standby knows, or that a primary has set
  */
-public record ContentsReport(String declared, List<Shortfall> shortfalls) {
+public record ContentsReport(
+        String declared,
+        List<Shortfall> shortfalls,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> passwords) {
+
+    /** Of a cluster whose passwords were never rotated. */
+    public ContentsReport(String declared, List<Shortfall> shortfalls) {
+        this(declared, shortfalls, Optional.empty());
+    }
 
     public ContentsReport {
         shortfalls = List.copyOf(shortfalls);
@@ -37,5 +48,10 @@ public record ContentsReport(String declared, List<Shortfall> shortfalls) {
     /** Whether these are what {@code settings} declare, as far as they could be made. */
     public boolean isOf(ClusterSettings settings) {
         return declared.equals(settings.contentsMark());
+    }
+
+    /** The same with that step of a password rotation taken. */
+    public ContentsReport confirming(PasswordChange change) {
+        return new ContentsReport(declared, shortfalls, Optional.of(change.mark()));
     }
 }

@@ -28,6 +28,7 @@ public record Adoption(
                 .endChange()
                 .trust()
                 .rollout(rollout -> Rollout.begun(rollout.operation(), e.at()))
+                .rotation(state.rotation().filter(last -> last.running().isEmpty()))
                 .epoch(e.highestEpoch())
                 .leader(new Leadership(e.leader(), e.epoch(), e.timeline(), e.at(), Optional.empty()))
                 .system(e.system())

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param handsOff true during a pause in which agents start and reconfigure nothing; absent otherwise
  * @param adoption set where the journal was found to be older than the cluster
  * @param imported the last entry of the agents' decision log that is in the journal
+ * @param rotation the last change of the system passwords
  */
 public record ClusterState(
         ClusterName name,
@@ -57,7 +58,54 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation) {
+
+    /** One whose passwords were never rotated. */
+    public ClusterState(
+            ClusterName name,
+            Lifecycle lifecycle,
+            ClusterSettings settings,
+            SortedMap<InstanceId, InstanceState> instances,
+            Epoch epoch,
+            Optional<Leadership> leader,
+            Optional<LeadershipChange> change,
+            Optional<Suspicion> suspicion,
+            Optional<Standstill> standstill,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<SystemIdentifier> former,
+            Optional<Removal> removal,
+            StandbySet standbys,
+            Optional<Rollout> rollout,
+            Optional<UpstreamSpec> upstream,
+            Optional<Timeline> spentTimeline,
+            Optional<Boolean> handsOff,
+            Optional<Adoption> adoption,
+            Optional<LogPosition> imported) {
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                spentTimeline,
+                handsOff,
+                adoption,
+                imported,
+                Optional.empty());
+    }
 
     /** One whose journal was never outdated, and has no decision of an agent. */
     public ClusterState(
@@ -236,6 +284,7 @@ public record ClusterState(
                         change.map(LeadershipChange::lastStepAt),
                         suspicion.map(Suspicion::since),
                         rollout.map(Rollout::lastStepAt),
+                        rotation.flatMap(PasswordRotation::runningSince),
                         removal.map(Removal::startedAt))
                 .flatMap(Optional::stream);
         return Stream.concat(works, changes).max(Instant::compareTo).orElse(Instant.MIN);

@@ -31,6 +31,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.PasswordRotationCompleted;
+import io.matriarch.protocol.event.PasswordRotationStarted;
+import io.matriarch.protocol.event.PasswordsDistributed;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -143,6 +147,13 @@ final class Evolution {
                 state.but().begin(Rollout.begun(e.operation(), e.at())).build();
             case RolloutCompleted e -> endRollout(state, e.operation());
             case RolloutAbandoned e -> endRollout(state, e.operation());
+            case PasswordRotationStarted e ->
+                state.but()
+                        .rotation(Optional.of(PasswordRotation.begun(e.operation(), e.roles(), e.at())))
+                        .build();
+            case PasswordsDistributed e -> withRotation(state, rotation -> rotation.switched(e.operation(), e.at()));
+            case PasswordRotationCompleted e -> withRotation(state, rotation -> rotation.ended(e.operation()));
+            case PasswordRotationAbandoned e -> withRotation(state, rotation -> rotation.ended(e.operation()));
             case PromotionStarted e -> onPromotionStarted(state, e);
             case ClusterPaused e ->
                 state.but().paused(true).handsOff(e.handsOff().orElse(false)).build();
@@ -363,6 +374,10 @@ final class Evolution {
 
     private static ClusterState withFailure(ClusterState state, OperationId operation, String reason) {
         return state.but().rollout(rollout -> rollout.fails(operation, reason)).build();
+    }
+
+    private static ClusterState withRotation(ClusterState state, UnaryOperator<PasswordRotation> step) {
+        return state.but().rotation(state.rotation().map(step)).build();
     }
 
     private static ClusterState endRollout(ClusterState state, OperationId operation) {

@@ -34,6 +34,7 @@ final class StateBuilder {
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
     private Optional<LogPosition> imported;
+    private Optional<PasswordRotation> rotation;
 
     StateBuilder(ClusterState from) {
         name = from.name();
@@ -56,6 +57,7 @@ final class StateBuilder {
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
         imported = from.imported();
+        rotation = from.rotation();
     }
 
     StateBuilder lifecycle(Lifecycle next) {
@@ -218,6 +220,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder rotation(Optional<PasswordRotation> next) {
+        rotation = next;
+        return this;
+    }
+
     ClusterState build() {
         return new ClusterState(
                 name,
@@ -239,6 +246,7 @@ final class StateBuilder {
                 spentTimeline,
                 handsOff,
                 adoption,
-                imported);
+                imported,
+                rotation);
     }
 }

@@ -26,6 +26,7 @@ public sealed interface ClusterCommand {
             case Reinit c -> "reinit";
             case Backup c -> "backup";
             case Restore c -> "restore";
+            case Rotate c -> "rotate";
         };
     }
 
@@ -82,4 +83,7 @@ public sealed interface ClusterCommand {
      * @param instance where; who has the backups when absent, first of all the leader
      */
     record Restore(Optional<InstanceId> instance, Restoration restoration) implements ClusterCommand {}
+
+    /** Replace the generated passwords of the superuser, the replication role and the monitoring role. */
+    record Rotate() implements ClusterCommand {}
 }

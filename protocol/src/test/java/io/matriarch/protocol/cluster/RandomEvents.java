@@ -31,6 +31,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.PasswordRotationCompleted;
+import io.matriarch.protocol.event.PasswordRotationStarted;
+import io.matriarch.protocol.event.PasswordsDistributed;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -50,6 +54,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -237,6 +242,12 @@ final class RandomEvents {
                         List.of(),
                         d.at());
             case 41 -> new AgentDecisionsImported(d.id(), new LogPosition(d.second(), 1), 2, d.at(), d.at());
+            case 42 ->
+                new PasswordRotationStarted(
+                        d.operationId(), List.of(new RoleName("postgres")), Optional.empty(), d.at());
+            case 43 -> new PasswordsDistributed(d.operationId(), d.at());
+            case 44 -> new PasswordRotationCompleted(d.operationId(), List.of(d.id()), d.at());
+            case 45 -> new PasswordRotationAbandoned(d.operationId(), "late", d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

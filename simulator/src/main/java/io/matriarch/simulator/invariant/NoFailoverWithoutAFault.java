@@ -118,6 +118,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.RemoveInstance _,
                     ClusterCommand.RemoveCluster _,
                     ClusterCommand.Pause _,
+                    ClusterCommand.Rotate _,
                     ClusterCommand.Resume _,
                     ClusterCommand.Reinit _,
                     ClusterCommand.Backup _ -> false;

@@ -163,6 +163,7 @@ final class Phrases {
                     ClusterCommand.RemoveCluster _,
                     ClusterCommand.Switchover _,
                     ClusterCommand.Pause _,
+                    ClusterCommand.Rotate _,
                     ClusterCommand.Resume _ -> command.word();
         };
     }

@@ -1,0 +1,73 @@
+package io.matriarch.http;
+
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.secret.SystemPasswords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Starts a password rotation, unless someone outside the cluster relies on its passwords: its actor cannot know that. */
+final class RotateResource {
+
+    private final ClusterGateway gateway;
+    private final SystemPasswords passwords;
+    private final Journal journal;
+
+    RotateResource(ClusterGateway gateway, SecretStore secrets, Journal journal) {
+        this.gateway = gateway;
+        this.passwords = new SystemPasswords(secrets);
+        this.journal = journal;
+    }
+
+    List<Route> routes() {
+        var command =
+                new CommandResource(gateway).carryOut(call -> CommandResource.bare(call, new ClusterCommand.Rotate()));
+        return List.of(Route.post("/v1/clusters/{name}/rotate", call -> {
+            var cluster = call.cluster();
+            return gateway.all()
+                    .thenCompose(views -> journal.async(() -> objections(cluster, views)))
+                    .thenCompose(objections -> {
+                        if (!objections.isEmpty()) {
+                            var refusal = new Refusal.Contradiction(objections);
+                            throw new Rejection(Fault.of(refusal), refusal.sentence());
+                        }
+                        return command.handle(call);
+                    });
+        }));
+    }
+
+    private List<String> objections(ClusterName name, List<ClusterView> views) {
+        var states = views.stream().map(ClusterView::state).toList();
+        return states.stream()
+                .filter(state -> state.name().equals(name) && !state.isStandby())
+                .findFirst()
+                .map(cluster -> objections(cluster, states))
+                .orElse(List.of());
+    }
+
+    private List<String> objections(ClusterState cluster, List<ClusterState> all) {
+        var objections = new ArrayList<String>();
+        var keys = passwords.declared(cluster.name()).stream()
+                .map(name -> name.equals(SystemPasswords.SUPERUSER) ? "pg_dbsu_password" : "pg_replication_password")
+                .collect(Collectors.joining(" and "));
+        if (!keys.isEmpty()) {
+            objections.add(
+                    "the inventory of %s declares %s, which others may rely on; apply it without that, then rotate"
+                            .formatted(cluster.name(), keys));
+        }
+        all.stream()
+                .filter(other -> other.upstream().stream()
+                        .anyMatch(upstream -> cluster.instances().values().stream()
+                                .anyMatch(instance -> instance.spec().address().equals(upstream.address()))))
+                .forEach(standby -> objections.add(
+                        "the standby cluster %s streams from %s with its passwords, and could not reconnect; promote or remove it first"
+                                .formatted(standby.name(), cluster.name())));
+        return objections;
+    }
+}

@@ -1,0 +1,119 @@
+package io.matriarch.secret;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.failover.Timings;
+import io.matriarch.node.NodeProfile;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.PasswordChange;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.PasswordRotation.Step;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.testing.MemorySecrets;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class SystemPasswordsTest {
+
+    private static final ClusterName CLUSTER = new ClusterName("pg-test");
+    private static final Secret OLD = new Secret("old");
+
+    private final SecretStore secrets = new MemorySecrets();
+    private final SystemPasswords passwords = new SystemPasswords(secrets);
+
+    SystemPasswordsTest() {
+        List.of("postgres", "replicator", "role/dbuser_monitor").forEach(name -> secrets.put(CLUSTER, name, OLD));
+    }
+
+    @Test
+    void theDistributedPasswordBecomesTheCurrentOneAndTheOldOneIsKept() {
+        var next = others(profile("first", false)).getFirst();
+        assertThat(current("replicator")).isEqualTo(OLD).isNotEqualTo(next);
+
+        assertThat(others(profile("first", true))).containsExactly(OLD);
+        assertThat(current("replicator")).isEqualTo(next);
+        assertThat(List.of(current("postgres"), current("role/dbuser_monitor"), next, OLD))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aSwitchThatWasInterruptedKeepsThePreviousPassword() {
+        var next = others(profile("first", false)).getFirst();
+        secrets.put(CLUSTER, "previous/replicator", OLD);
+        secrets.put(CLUSTER, "replicator", next);
+
+        assertThat(others(profile("first", true))).containsExactly(OLD);
+        assertThat(current("postgres")).isNotEqualTo(OLD);
+    }
+
+    @Test
+    void anOrchestratorThatIsBehindBringsNoEarlierPasswordBack() {
+        passwords.advance(profile("first", true));
+        passwords.advance(profile("second", true));
+        var latest = current("replicator");
+
+        passwords.advance(profile("first", true));
+        assertThat(current("replicator")).isEqualTo(latest);
+    }
+
+    @Test
+    void theRotationOfAnOutdatedJournalDoesNotReplaceAdoptedPasswords() {
+        var profile = profile("first", true);
+        var other = new Secret("other");
+        var host = new AgentConfig(
+                profile.instance(),
+                profile.address(),
+                "/pg",
+                Optional.empty(),
+                List.of(),
+                profile.lease(),
+                profile.settings(),
+                List.of(),
+                OLD,
+                OLD,
+                new TreeMap<>());
+        passwords.adopt(profile, host.with(new PasswordChange("later/switched", List.of(other))));
+
+        assertThat(others(profile)).containsExactly(other);
+        assertThat(current("replicator")).isEqualTo(OLD);
+    }
+
+    @Test
+    void aPasswordCountsAsDeclaredByItsFormUntilAnInventoryIsApplied() {
+        secrets.put(CLUSTER, "postgres", new Secret("x".repeat(32)));
+        assertThat(passwords.declared(CLUSTER)).containsExactly("replicator");
+
+        passwords.recordDeclared(CLUSTER, List.of());
+        assertThat(passwords.declared(CLUSTER)).isEmpty();
+    }
+
+    private List<Secret> others(NodeProfile profile) {
+        return passwords.advance(profile).orElseThrow().otherReplicationPasswords();
+    }
+
+    private Secret current(String name) {
+        return secrets.get(CLUSTER, name).orElseThrow();
+    }
+
+    private static NodeProfile profile(String operation, boolean switched) {
+        var settings = ClusterSettings.defaults();
+        return new NodeProfile(
+                CLUSTER.instance(1),
+                new NodeAddress("10.0.0.1"),
+                settings,
+                List.of(),
+                Timings.of(settings).lease(),
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty(),
+                Optional.of(new Step(new OperationId(operation), List.of(MetricsSpec.ROLE.name()), switched)));
+    }
+}
