@@ -56,6 +56,8 @@ final class BackrestRestore {
             "shared_buffers=128MB",
             "huge_pages=off",
             "hot_standby=off",
+            // The certificate of the instance that was backed up is on another host.
+            "ssl=off",
             "synchronous_standby_names=",
             // Whoever cannot be given the password makes a server that nobody could log in to.
             "exit_on_error=on",

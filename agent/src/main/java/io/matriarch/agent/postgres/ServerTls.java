@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What a server's {@link TlsConfig} means for its files, its parameters and its connections to other servers.
@@ -64,29 +65,28 @@ record ServerTls(ServerSettings settings, Path secrets) {
 
     /** The parameters that serve the certificate; the user's own take precedence. */
     Map<String, String> defaults() {
-        return settings.tls().filter(tls -> tls.mode() != Mode.OFF).isPresent()
-                ? Map.of(
-                        "ssl",
-                        "on",
-                        "ssl_cert_file",
-                        identity().toString(),
-                        "ssl_key_file",
-                        identity().toString())
-                : Map.of();
+        var values = new TreeMap<String, String>();
+        if (settings.tls().filter(tls -> tls.mode() != Mode.OFF).isPresent()) {
+            values.put("ssl", "on");
+            values.put("ssl_cert_file", identity().toString());
+            values.put("ssl_key_file", identity().toString());
+        }
+        return values;
     }
 
     /** The parameter by which a server tells which configuration it has loaded. */
     Map<String, String> mark() {
-        return settings.tls()
-                .map(tls -> Map.of(
+        var values = new TreeMap<String, String>();
+        settings.tls()
+                .ifPresent(tls -> values.put(
                         MARK,
                         "%s %s %s %s"
                                 .formatted(
                                         tls.mode(),
                                         settings.cluster().usesHttps(),
                                         tls.trust(),
-                                        tls.certificate().issuer())))
-                .orElse(Map.of());
+                                        tls.certificate().issuer())));
+        return values;
     }
 
     /** @param loaded the value of {@link #LOADED} */

@@ -21,11 +21,13 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
 
     /** The issued certificate is among the pooler's own files, so a renewal is a changed configuration and causes a reload. */
     Map<String, String> files() {
-        return issued().map(tls -> Map.of(
-                        CERTIFICATE, tls.certificate().chainPem(),
-                        KEY, tls.certificate().keyPem().value(),
-                        ROOTS, tls.trustedPem()))
-                .orElse(Map.of());
+        var files = new TreeMap<String, String>();
+        issued().ifPresent(tls -> {
+            files.put(CERTIFICATE, tls.certificate().chainPem());
+            files.put(KEY, tls.certificate().keyPem().value());
+            files.put(ROOTS, tls.trustedPem());
+        });
+        return files;
     }
 
     /** @param server the member that this pooler leads to */

@@ -99,9 +99,9 @@ public record Sidecar(
             return new Probe(address, port, "GET %s HTTP/1.0\r\n\r\n".formatted(path));
         }
 
-        /** Answered by whatever speaks PostgreSQL's protocol: whether it takes TLS. */
+        /** Answered by whatever speaks PostgreSQL's protocol: whether it takes GSSAPI encryption. An offer of TLS that is left unused would be logged. */
         public static Probe postgres(String address, int port) {
-            return new Probe(address, port, "\0\0\0\10\4\322\26\57");
+            return new Probe(address, port, "\0\0\0\10\4\322\26\60");
         }
     }
 

@@ -108,7 +108,8 @@ public final class CertificateWatch implements AutoCloseable {
 
     private static Map<String, Integer> ports(AgentConfig config) {
         var settings = config.settings();
-        var ports = new TreeMap<>(Map.of("postgres", settings.port()));
+        var ports = new TreeMap<String, Integer>();
+        ports.put("postgres", settings.port());
         settings.around().pooler().ifPresent(pooler -> {
             ports.put("pgbouncer", pooler.port());
             ports.put("pgbouncer-leader", pooler.leaderPort());
