@@ -1,4 +1,4 @@
-/** Runs while the packages are built and is not part of them: generates man pages and shell completion. */
+/** Runs while the packages are built and is not part of them: generates man pages, shell completion and the SBOM. */
 @NullMarked
 package io.matriarch.packaging;
 

@@ -168,6 +168,24 @@ final class PackageSystemIT {
     }
 
     @Test
+    @Order(13)
+    void theSbomDescribesTheInstalledJarsAndRuntimes() throws Exception {
+        var text = document("sbom.cdx.json");
+        var sbom = Sbom.of(text);
+        var installed = directory.resolve("unpacked/usr/lib/matriarch");
+        run(
+                "dpkg-deb",
+                "--extract",
+                packages.deb().toString(),
+                directory.resolve("unpacked").toString());
+
+        sbom.assertDescribes(installed, document("THIRD-PARTY.txt"));
+        assertThat(hosts.run(TARBALL, "cat '/opt/with spaces'/*/share/doc/matriarch/sbom.cdx.json")
+                        .orThrow())
+                .isEqualTo(text);
+    }
+
+    @Test
     @Order(14)
     void theServiceOfTheDebAnswersAndAcceptsTheExampleInventory() {
         assertServiceStartsAndAnswers(DEB);
@@ -227,6 +245,8 @@ final class PackageSystemIT {
 
         run("rpm", "--root", root, "--install", "--nodeps", rpm);
         assertInstalled(RPM);
+        assertThat(Path.of(root, "usr/share/doc/matriarch/sbom.cdx.json"))
+                .hasSameBinaryContentAs(directory.resolve("unpacked/usr/share/doc/matriarch/sbom.cdx.json"));
         assertServiceStartsAndAnswers(RPM);
 
         hosts.run(RPM, "systemctl stop matriarch").orThrow();
