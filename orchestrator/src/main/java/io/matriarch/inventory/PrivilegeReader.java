@@ -69,13 +69,13 @@ final class PrivilegeReader {
             return Optional.empty();
         }
         var objects = objects(match.group("objects"));
-        var grantee = new RoleName(match.group("grantee"));
+        var grantee = Stream.concat(declared.stream(), RoleReader.DEFAULT_ROLES.stream())
+                .filter(role -> role.value().equals(match.group("grantee")))
+                .findFirst();
         var all = objects.map(PrivilegeReader::known).orElse(List.of());
         var wanted = privileges(match.group("privileges"), all);
-        return all.containsAll(wanted)
-                        && !wanted.isEmpty()
-                        && (declared.contains(grantee) || RoleReader.DEFAULT_ROLES.contains(grantee))
-                ? objects.map(kind -> new DefaultPrivilege(wanted, kind, grantee))
+        return all.containsAll(wanted) && !wanted.isEmpty() && grantee.isPresent()
+                ? objects.map(kind -> new DefaultPrivilege(wanted, kind, grantee.get()))
                 : Optional.empty();
     }
 

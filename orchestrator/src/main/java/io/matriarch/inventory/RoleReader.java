@@ -133,18 +133,17 @@ final class RoleReader {
 
     /** The distribution lists the roles that every cluster has. */
     private boolean isOurs(RecordFields fields) {
-        var ours = fields.get("name")
-                .flatMap(Value::text)
-                .filter(name -> isOurs(new RoleName(name)))
-                .isPresent();
+        var ours = fields.get("name").flatMap(Value::text).filter(this::isOurs).isPresent();
         if (ours) {
             reader.findings().adjusted(fields.value(), "this role is managed by Matriarch; the declaration is ignored");
         }
         return ours;
     }
 
-    private boolean isOurs(RoleName name) {
-        return OURS.contains(name) || name.equals(replicator);
+    private boolean isOurs(String name) {
+        return Stream.concat(OURS.stream(), Stream.of(replicator))
+                .map(RoleName::value)
+                .anyMatch(name::equals);
     }
 
     private void sort(RecordFields fields, Map<RoleName, RecordFields> wanted, List<Farewell> dropped) {
@@ -173,7 +172,7 @@ final class RoleReader {
             reader.refuse(at, NAME_RULE);
             return false;
         }
-        if (isOurs(name)) {
+        if (isOurs(name.value())) {
             reader.refuse(
                     at,
                     "the roles postgres and %s are managed by Matriarch and cannot be declared".formatted(replicator));

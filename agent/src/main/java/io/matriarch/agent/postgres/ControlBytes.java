@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
@@ -67,18 +68,28 @@ final class ControlBytes {
         if (file.length < CHECKSUM + Integer.BYTES || bytes.getInt(LAYOUT) != KNOWN_LAYOUT || !isWhole(bytes)) {
             return Optional.empty();
         }
+        try {
+            return Optional.of(fields(bytes));
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private static ControlFile fields(ByteBuffer bytes) {
+        var state = bytes.getInt(STATE);
+        Require.that(state >= 0 && state < STATES.size(), "unknown cluster state %s", state);
         var recoveryEnd = new Lsn(bytes.getLong(RECOVERY_END));
         var recoveryTimeline = bytes.getInt(RECOVERY_TIMELINE);
-        return Optional.of(new ControlFile(
+        return new ControlFile(
                 new SystemIdentifier(Long.toUnsignedString(bytes.getLong(SYSTEM))),
-                STATES.get(bytes.getInt(STATE)),
+                STATES.get(state),
                 new Lsn(bytes.getLong(CHECKPOINT)),
                 new Lsn(bytes.getLong(REDO)),
                 new Timeline(bytes.getInt(CHECKPOINT_TIMELINE)),
                 Optional.of(recoveryEnd).filter(end -> !end.equals(Lsn.ZERO)),
                 recoveryTimeline == 0 ? Optional.empty() : Optional.of(new Timeline(recoveryTimeline)),
                 bytes.getInt(SEGMENT_BYTES),
-                settings(bytes)));
+                settings(bytes));
     }
 
     private static boolean isWhole(ByteBuffer bytes) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
@@ -38,6 +39,16 @@ record ControlFile(
             List.of("max_wal_senders", "max_wal_senders"),
             List.of("max_prepared_transactions", "max_prepared_xacts"),
             List.of("max_locks_per_transaction", "max_locks_per_xact"));
+
+    /** @throws IllegalArgumentException for values with which no WAL file can be found */
+    ControlFile {
+        Require.that(
+                Long.bitCount(segmentBytes) == 1 && segmentBytes >= 1 << 20 && segmentBytes <= 1 << 30,
+                "pg_control is corrupt: a WAL segment size of %s is not a power of two from 1 MB to 1 GB",
+                segmentBytes);
+        Require.that(
+                checkpoint.value() >= 0 && redo.value() >= 0, "pg_control is corrupt: checkpoint at %s", checkpoint);
+    }
 
     /**
      * Reads the output of pg_controldata under {@code LC_ALL=C}.

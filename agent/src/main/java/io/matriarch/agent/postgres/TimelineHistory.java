@@ -45,7 +45,7 @@ public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
                 continue;
             }
             var match = LINE.matcher(line);
-            if (!match.matches()) {
+            if (!match.matches() || Lsn.parse(match.group(2)).value() < 0) {
                 throw new IllegalArgumentException("invalid line in a timeline history file: " + line);
             }
             ancestors.add(new Ancestor(new Timeline(Integer.parseInt(match.group(1))), Lsn.parse(match.group(2))));
@@ -61,7 +61,14 @@ public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
     /** The timeline whose history a file of that name holds; empty for any other name. */
     public static Optional<Timeline> timelineOf(String fileName) {
         var name = FILE_NAME.matcher(fileName);
-        return name.matches() ? Optional.of(new Timeline(Integer.parseInt(name.group(1), 16))) : Optional.empty();
+        return name.matches() ? timelineOfHex(name.group(1)) : Optional.empty();
+    }
+
+    /** The eight digits with which the names in pg_wal begin; empty if they are out of range, as in a stray file. */
+    static Optional<Timeline> timelineOfHex(String digits) {
+        return Optional.of(Integer.parseUnsignedInt(digits, 16))
+                .filter(number -> number > 0)
+                .map(Timeline::new);
     }
 
     /** Whether the way to the current timeline leads past that position of another, or of itself. */

@@ -115,7 +115,8 @@ final class WalFiles {
             for (var entry : entries.toList()) {
                 var name = entry.getFileName().toString();
                 if (name.matches("[0-9A-F]{24}")) {
-                    var timeline = new Timeline(Integer.parseInt(name.substring(0, 8), 16));
+                    var timeline =
+                            TimelineHistory.timelineOfHex(name.substring(0, 8)).orElse(newest);
                     var later = timeline.compareTo(newest) > 0
                             && historyOf(data, timeline).toFile().length() > 0;
                     newest = later ? timeline : newest;

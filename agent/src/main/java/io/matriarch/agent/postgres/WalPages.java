@@ -81,6 +81,7 @@ final class WalPages implements AutoCloseable {
         magic = magic == 0 ? bytes.getShort(MAGIC) : magic;
         return magic != 0 && bytes.getShort(MAGIC) == magic && bytes.getLong(ADDRESS) == start
                 ? Optional.of(new Page(start, WalEnd.headerBytes(start, segmentBytes), bytes))
+                        .filter(page -> page.continuedBytes() >= 0)
                 : Optional.empty();
     }
 

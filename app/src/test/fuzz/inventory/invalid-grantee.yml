@@ -1,0 +1,5 @@
+all:
+  hosts: { 10.0.0.1: { pg_seq: 1, pg_role: primary } }
+  vars:
+    pg_cluster: a
+    pg_default_privileges: ["GRANT SELECT ON TABLES TO \x01"]
