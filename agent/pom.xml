@@ -99,6 +99,12 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/shipped/agent.jar</outputFile>
+              <artifactSet>
+                <!-- Only a test dependency brings it. The SBOM relies on this jar having no library that matriarch.jar lacks. -->
+                <excludes>
+                  <exclude>com.google.j2objc:j2objc-annotations</exclude>
+                </excludes>
+              </artifactSet>
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.matriarch.agent.AgentMain</mainClass>

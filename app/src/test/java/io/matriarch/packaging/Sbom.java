@@ -58,7 +58,17 @@ record Sbom(JsonNode root) {
         assertThat(run(home.resolve("runtime/bin/java").toString(), "-version")).contains(build("java-runtime"));
         assertThat(run(home.resolve(SHIPPED + "bin/java").toString(), "-version"))
                 .contains(build("agent-java-runtime"));
-        assertThat(run(jarTool, "--list", "--file", jar)).doesNotContain("jazzer", "Fuzzer");
+        var entries = Set.copyOf(run(jarTool, "--list", "--file", jar).lines().toList());
+        assertThat(entries).noneMatch(entry -> entry.contains("jazzer") || entry.endsWith("Fuzzer.class"));
+        assertThat(run(
+                                jarTool,
+                                "--list",
+                                "--file",
+                                home.resolve(SHIPPED + "agent.jar").toString())
+                        .lines()
+                        .filter(entry -> entry.endsWith(".class") && !entries.contains(entry)))
+                .as("classes of agent.jar from a library that the SBOM cannot know")
+                .isEmpty();
     }
 
     /** Everything that it depends on, directly or not. */
