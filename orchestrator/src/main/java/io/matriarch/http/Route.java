@@ -98,6 +98,11 @@ record Route(
         return !method.equals(HttpMethods.GET);
     }
 
+    /** Whether it waits until the clusters are recovered. A cluster that does not recover must not delay a revocation. */
+    boolean needsClusters() {
+        return template.startsWith("/v1/clusters") || (acts() && !template.startsWith("/v1/tokens"));
+    }
+
     /** What the template's variables stand for in {@code path}; empty when the path is another. */
     Optional<SortedMap<String, String>> match(List<String> path) {
         var pattern = segments();

@@ -95,7 +95,7 @@ final class Router {
             var found = match.orElseThrow(() -> noRoute(request));
             var route = found.route();
             Permissions.require(login.caller(), route, found.captures());
-            if (route.template().startsWith("/v1/clusters") || route.acts()) {
+            if (route.needsClusters()) {
                 requireReady();
             }
             var memory = bodies.reserve(request, route);

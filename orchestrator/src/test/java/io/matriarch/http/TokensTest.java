@@ -201,6 +201,19 @@ class TokensTest {
     }
 
     @Test
+    void tokensAreManagedWhileClustersRecover() throws Exception {
+        api.ready = false;
+        try {
+            var judy = create("judy", "");
+            assertThat(api.delete("/v1/tokens/judy", AUTHORIZATION, ADMIN).status())
+                    .isEqualTo(200);
+            assertThat(api.get("/v1/whoami", AUTHORIZATION, judy).code()).isEqualTo("token-revoked");
+        } finally {
+            api.ready = true;
+        }
+    }
+
+    @Test
     void aServerWithoutATokenSaysSoAndStillIgnoresOtherTokens() throws Exception {
         assertThat(peer.post("/v1/tokens", "{\"name\":\"ivan\"}")
                         .json()
