@@ -144,6 +144,28 @@ groups:
         annotations:
           summary: "WAL archiving is failing on {{ $labels.ins }}; WAL accumulates in pg_wal"
 
+  - name: tls
+    rules:
+      - alert: InstanceCertificateNotRenewed
+        expr: >
+          matriarch_instance_certificate_not_after_seconds - time()
+          < clamp_max((matriarch_instance_certificate_not_after_seconds - matriarch_instance_certificate_not_before_seconds) / 4, 30 * 86400)
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.service }} on {{ $labels.ins }} expires in {{ $value | humanizeDuration }}"
+          description: "An issued certificate is renewed when half of its validity has passed, if an orchestrator reaches the host and the cluster is not paused with --hands-off. Your own ssl_cert_file is not renewed."
+
+      - alert: InstanceCertificateExpires
+        expr: >
+          matriarch_instance_certificate_not_after_seconds - time()
+          < clamp_max((matriarch_instance_certificate_not_after_seconds - matriarch_instance_certificate_not_before_seconds) / 10, 7 * 86400)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate of {{ $labels.service }} on {{ $labels.ins }} has expired or is about to"
+          description: "Clients that verify it, and standbys, cannot open new connections after that. Start an orchestrator; see docs/tls.md."
+
   - name: haproxy
     rules:
       - alert: ServiceLeadsNowhere

@@ -7,6 +7,7 @@ rule_files: ["matriarch.rules.yml"]
 
 scrape_configs:
   - job_name: pgsql
+    # With patroni_ssl_enabled the agents serve HTTPS. Save the output of `matriarch ca export`, and add tls_config: { ca_file: ... }
     file_sd_configs:
       - files: ["/var/lib/matriarch/orchestrator/targets/pgsql/*.yml"]
 

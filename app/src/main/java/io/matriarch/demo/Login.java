@@ -30,6 +30,8 @@ record Login(int port) {
         properties.setProperty("loginTimeout", "2");
         properties.setProperty("socketTimeout", "2");
         properties.setProperty("tcpKeepAlive", "true");
+        // The first handshake of a JVM can outlast these timeouts, and would count as an outage.
+        properties.setProperty("sslmode", "disable");
         return DriverManager.getConnection(
                 "jdbc:postgresql://%s:%d/%s".formatted(node.address(), port, DATABASE), properties);
     }

@@ -136,6 +136,19 @@ final class InstallationIT {
         assertThat(said).contains(" tps, ").doesNotContain("aborted", "error");
         assertThat(psql("SELECT 1", "host=" + host + " port=5433 sslmode=require"))
                 .isEqualTo("1");
+        assertEveryServiceIsVerifiedOnEveryHost();
+    }
+
+    private void assertEveryServiceIsVerifiedOnEveryHost() throws Exception {
+        var root = Files.writeString(
+                demo.directory().resolve("root.crt"), demo.run("ca", "export").out());
+        for (var instance : demo.instances()) {
+            for (var port : List.of(5433, 5434, 5436, 5438)) {
+                var server = "host=%s port=%d sslmode=verify-full sslrootcert=%s"
+                        .formatted(instance.path("host").asText(), port, root);
+                eventually(() -> psql("SELECT 1", server).equals("1"));
+            }
+        }
     }
 
     private static Process pgbench(String host, int port, String... options) throws IOException {

@@ -34,7 +34,7 @@ public final class TlsDefaults {
             var settings = declared.spec().settings();
             var tls = settings.value(NamedSetting.TLS)
                     .or(() -> present.map(state -> state.settings().usesTls()))
-                    .orElse(false);
+                    .orElseGet(() -> !isSslOff(settings));
             var decided = with(with(settings, NamedSetting.TLS, tls), NamedSetting.REST_TLS, settings.usesHttps());
             var next = declared.with(tls && isPoolerPlain(declared) ? withPlainPooler(decided) : decided);
             clusters.put(name, next);
