@@ -4,6 +4,7 @@ import io.matriarch.agent.decider.DeciderHost;
 import io.matriarch.agent.decider.DeciderLoop;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.cluster.SteadyClock;
+import io.matriarch.lease.DeciderWarmup;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -38,6 +39,8 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     private final Consumer<Input> inputs;
     /** Touched on {@link #thread} only. */
     private Optional<DeciderLoop> loop = Optional.empty();
+
+    private boolean warm;
 
     DeciderThread(AgentConfig config, EtcdCaller etcd, Ticker ticker, InstantSource clock, Consumer<Input> inputs) {
         this.config = config;
@@ -108,6 +111,15 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
 
     @Override
     public void input(Input input) {
+        if (input instanceof Input.ChannelOpened && !warm) {
+            // Only now that no orchestrator decides: most agents never need this memory.
+            warm = true;
+            Thread.ofPlatform()
+                    .name("decider-warmup")
+                    .daemon()
+                    .priority(Thread.MIN_PRIORITY)
+                    .start(DeciderWarmup::run);
+        }
         inputs.accept(input);
     }
 

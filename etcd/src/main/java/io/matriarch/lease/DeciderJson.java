@@ -28,6 +28,11 @@ final class DeciderJson {
         }
     }
 
+    /** Builds and caches what writes that type. */
+    static void prepare(Class<?> type) {
+        MAPPER.writerFor(type);
+    }
+
     /** Empty for a text that is not of that type. */
     static <T> Optional<T> read(String json, Class<T> type) {
         try {

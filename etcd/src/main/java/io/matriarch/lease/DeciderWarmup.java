@@ -1,0 +1,34 @@
+package io.matriarch.lease;
+
+import io.matriarch.protocol.agent.LoggedDecision;
+import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.DecisionInputs;
+import io.matriarch.protocol.evidence.Observed;
+import io.matriarch.protocol.evidence.PossibleLoss;
+import java.util.List;
+
+/** Builds the JSON writers for an agent's first decision, which takes tens of milliseconds, before a failover has to wait for them. */
+public final class DeciderWarmup {
+
+    private DeciderWarmup() {}
+
+    /** Runs in the calling thread. */
+    public static void run() {
+        List.of(
+                        LoggedDecision.class,
+                        LeaderSuspected.class,
+                        RevocationStarted.class,
+                        FailoverStarted.class,
+                        CandidateVerdict.class,
+                        PossibleLoss.class,
+                        DecisionInputs.class,
+                        Suspicion.class,
+                        Observed.Node.class,
+                        Observed.Report.class)
+                .forEach(DeciderJson::prepare);
+    }
+}
