@@ -67,6 +67,7 @@ final class IncidentPage {
                 .whyNoFailover()
                 .ifPresent(why -> page.leaf("h2", "Why there was no failover").leaf("p", why));
         section("Phases", explanation.phases(), this::waterfall);
+        explanation.quarantine().forEach(this::quarantined);
         explanation.trigger().ifPresent(trigger -> {
             page.leaf("h2", "Trigger")
                     .leaf(
@@ -81,7 +82,7 @@ final class IncidentPage {
                 explanation.decisions(),
                 all -> all.forEach(one -> decision(IncidentWords.heading(one), Optional.of(one))));
         explanation.whatIf().ifPresent(this::whatIf);
-        explanation.quarantine().forEach(this::quarantined);
+
         section(
                 "Events",
                 explanation.events(),

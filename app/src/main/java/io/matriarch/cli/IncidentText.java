@@ -130,7 +130,7 @@ final class IncidentText {
                         });
             }
         }
-        body.addAll(whatIf.notes());
+        whatIf.notes().forEach(note -> body.add("note: " + note));
         return body;
     }
 

@@ -97,7 +97,7 @@ final class RiskCommand extends ClientCommand {
         var loss = EventSentences.words(new PossibleLoss(risk.lossBytes().orElseThrow(), risk.lossAtMostBytes()));
         return List.of(
                 "Successor  " + risk.successor().orElseThrow()
-                        + (risk.ties().isEmpty() ? "" : " (as much WAL: %s)".formatted(String.join(", ", risk.ties()))),
+                        + (risk.ties().isEmpty() ? "" : " (tied with %s)".formatted(String.join(", ", risk.ties()))),
                 "Outage     about %s (pg_rto %d s)"
                         .formatted(
                                 estimate(risk.outageSeconds().orElseThrow()),

@@ -126,9 +126,9 @@ final class SlaCommand extends ClientCommand {
         }
         return loss.committedBytes()
                 .map(Amounts::bytes)
-                .or(() -> loss.atMostBytes()
-                        .map(most -> (loss.atMostBytes().equals(loss.knownBytes()) ? "" : "<= ") + Amounts.bytes(most)))
-                .or(() -> loss.knownBytes().map(known -> ">= " + Amounts.bytes(known)))
+                .or(() -> loss.knownBytes()
+                        .map(known ->
+                                (loss.atMostBytes().equals(loss.knownBytes()) ? "" : ">= ") + Amounts.bytes(known)))
                 .orElse("-");
     }
 }

@@ -157,7 +157,7 @@ class ExplainCommandsTest {
         api.clusters.append(Scene.CLUSTER, new ClusterResumed(TestApi.START));
 
         assertThat(matriarch("risk", "pg-test").out())
-                .contains("pg-test: ok", "Successor  pg-test-2 (as much WAL: pg-test-3)", "about 10.3 s");
+                .contains("pg-test: ok", "Successor  pg-test-2 (tied with pg-test-3)", "about 10.3 s");
         assertThat(api.get("/metrics").response().body())
                 .contains("matriarch_risk_outage_seconds{cls=\"pg-test\"} 10.3")
                 .contains("matriarch_risk_findings{about=\"failover\",cls=\"pg-test\"} 0");

@@ -41,7 +41,7 @@ public record DecisionReport(
     /**
      * One observation.
      *
-     * @param ageSeconds how long before the decision it was made; for the leader key, since when etcd had said so
+     * @param ageSeconds how long before the decision it was reported; for the leader key and a silent agent, how long that had been so
      */
     @JsonNaming(SnakeCaseStrategy.class)
     public record Fact(String text, double ageSeconds) {}
@@ -86,13 +86,17 @@ public record DecisionReport(
 
     static List<Fact> facts(List<Evidence> evidence, Instant at, Optional<Observed> observed) {
         return evidence.stream()
-                .map(fact -> new Fact(
-                        fact.sentence(),
-                        Figures.seconds(
-                                observed.flatMap(seen -> observedAt(fact.fact(), seen))
-                                        .orElse(fact.seenAt()),
-                                at)))
+                .map(fact -> new Fact(fact.sentence(), Figures.seconds(since(fact.fact(), at, observed), at)))
                 .toList();
+    }
+
+    private static Instant since(Evidence fact, Instant at, Optional<Observed> observed) {
+        if (fact instanceof Evidence.AgentUnreachable silent) {
+            return silent.seenAt().minus(silent.silence());
+        }
+        return observed.flatMap(seen -> observedAt(fact, seen))
+                .filter(then -> !then.isAfter(at))
+                .orElse(fact.seenAt());
     }
 
     /** These facts bear the time of the decision, and the inputs know better. */

@@ -15,7 +15,7 @@ final class Figures {
     }
 
     static double seconds(Duration duration) {
-        return Math.max(0, duration.toMillis()) / 1_000.0;
+        return Math.max(0, duration.plusNanos(500_000).toMillis()) / 1_000.0;
     }
 
     /** {@code SWITCH_OVER} as {@code switch-over}. */

@@ -11,6 +11,7 @@ import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.protocol.id.InstanceId;
@@ -39,7 +40,7 @@ final class IncidentDetails {
         return new Explanation(
                 events.before().name().value(),
                 Optional.of(incident),
-                Optional.of(trigger(events.first())),
+                Optional.of(trigger(events)),
                 whyNoFailover(events, incident),
                 IncidentPhases.of(events, now),
                 decisions,
@@ -73,14 +74,19 @@ final class IncidentDetails {
                 Optional.empty());
     }
 
-    private static Explanation.Trigger trigger(Step first) {
+    private static Explanation.Trigger trigger(IncidentEvents events) {
+        var first = events.first();
+        var observedNext = events.steps().stream()
+                .flatMap(step -> step.inputs().stream())
+                .findFirst()
+                .map(DecisionInputs::observed);
         var event = first.event();
         var evidence = event instanceof LeaderSuspected suspected ? suspected.evidence() : List.<Evidence>of();
         return new Explanation.Trigger(
                 first.sequence(),
                 event.at(),
                 EventSentences.sentence(event),
-                DecisionReport.facts(evidence, event.at(), Optional.empty()));
+                DecisionReport.facts(evidence, event.at(), observedNext));
     }
 
     private static List<Explanation.Line> lines(IncidentEvents events) {

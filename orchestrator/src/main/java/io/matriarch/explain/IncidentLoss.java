@@ -95,15 +95,21 @@ final class IncidentLoss {
         var withinRpo = committed
                 .filter(_ -> !unacknowledged)
                 .map(bytes -> bytes <= rpo && (rpo > 0 || commits.orElseThrow() == 0))
-                .or(() -> bound.knownBytes() > rpo
-                        ? Optional.of(false)
-                        : bound.atMostBytes().filter(most -> most <= rpo).map(_ -> true));
+                .or(() -> verdict(bound, rpo));
         var text = EventSentences.words(bound);
         if (commits.isPresent()) {
             text = words(commits.get(), committed.orElseThrow(), unacknowledged);
         }
         return new Incident.Loss(
                 Optional.of(bound.knownBytes()), bound.atMostBytes(), committed, commits, withinRpo, text);
+    }
+
+    /** An upper bound leaves out what was written since the last lag check, so it proves nothing. */
+    private static Optional<Boolean> verdict(PossibleLoss bound, long rpoBytes) {
+        if (bound.knownBytes() > rpoBytes) {
+            return Optional.of(false);
+        }
+        return Optional.of(true).filter(_ -> bound.equals(PossibleLoss.exactly(bound.knownBytes())));
     }
 
     private static String words(long commits, long bytes, boolean unacknowledged) {

@@ -98,6 +98,9 @@ final class IncidentPhases {
                         new Mark(at, "restart", "shutdown and start of " + e.instance());
                     case RevocationStarted _ ->
                         new Mark(at, DETACH, "until enough synchronous standbys had detached from the old primary");
+                    case FailoverStarted e
+                    when isAborted(e, events) ->
+                        new Mark(at, PROMOTE, "attempt to promote %s, which was aborted".formatted(e.to()));
                     case FailoverStarted e ->
                         new Mark(at, PROMOTE, "until %s held the leader key and was primary".formatted(e.to()));
                     case PromotionStarted e -> new Mark(at, PROMOTE, "until %s was primary".formatted(e.leader()));
@@ -110,5 +113,11 @@ final class IncidentPhases {
                     case SwitchoverLeaderStopped _ -> new Mark(at, PROMOTE, "until the new primary accepted writes");
                     default -> null;
                 });
+    }
+
+    private static boolean isAborted(FailoverStarted failover, IncidentEvents events) {
+        return events.events(FailoverAbandoned.class).stream()
+                .anyMatch(end ->
+                        end.epoch().equals(failover.epoch()) && end.candidate().equals(failover.to()));
     }
 }

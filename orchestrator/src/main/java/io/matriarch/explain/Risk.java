@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param level {@code ok}, {@code warning}, {@code critical}, or {@code unknown} while the cluster is not observed
  * @param successor absent if there would be no automatic failover, or if that cannot be told now
- * @param ties other eligible standbys with as much WAL as the successor
+ * @param ties other eligible standbys within 64 kB of the successor, which may as well be promoted
  * @param lossBytes what the successor lacks now
  * @param lossAtMostBytes absent where nothing bounds the loss
  * @param findings the most severe first

@@ -23,6 +23,9 @@ public final class RiskAssessment {
     /** Acquiring the leader key, the promotion and the first write, with no WAL left to replay. */
     private static final Duration PROMOTION = Duration.ofMillis(300);
 
+    /** Standbys that keep up differ by the commits that are on their way, so any of them may be ahead at the failure. */
+    private static final long IN_TRANSIT_BYTES = 64 << 10;
+
     private final ClusterView view;
     private final ClusterState state;
     private final LiveInputs live;
@@ -185,9 +188,10 @@ public final class RiskAssessment {
                 .findFirst()
                 .flatMap(CandidateVerdict::lagBytes);
         return ruling.candidates().stream()
-                .filter(verdict -> verdict.verdict() == CandidateVerdict.Verdict.ELIGIBLE
-                        && lag.isPresent()
-                        && verdict.lagBytes().equals(lag))
+                .filter(verdict -> verdict.verdict() == CandidateVerdict.Verdict.ELIGIBLE && lag.isPresent())
+                .filter(verdict -> verdict.lagBytes()
+                        .filter(own -> own - lag.orElseThrow() <= IN_TRANSIT_BYTES)
+                        .isPresent())
                 .map(verdict -> verdict.instance().value())
                 .toList();
     }

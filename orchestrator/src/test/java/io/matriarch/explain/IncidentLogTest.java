@@ -58,6 +58,20 @@ class IncidentLogTest {
     }
 
     @Test
+    void anAbortedAttemptIsAPhaseOfTheSameIncident() {
+        var scene = Failures.hostLost(aCluster(), "0/3000000", "0/3008000")
+                .hostVanishes(3)
+                .after(Duration.ofSeconds(11));
+        Failures.promoted(scene.cutOffStandbyAt(2, "0/3000000").react());
+
+        assertThat(incident(scene).newPrimary()).contains("pg-test-2");
+        assertThat(incident(scene).loss().knownBytes()).contains(0x20000L);
+        assertThat(explained(scene).phases())
+                .extracting(Explanation.Phase::description)
+                .contains("attempt to promote pg-test-3, which was aborted");
+    }
+
+    @Test
     void saysWhyARefusedFailoverHasNotHappened() {
         var scene = Failures.hostLost(aCluster().withRpoBytes(1_024), "0/3008000", "0/3000000")
                 .after(Duration.ofMinutes(1));
@@ -125,7 +139,7 @@ class IncidentLogTest {
     @Test
     void quarantinedWalSettlesTheLoss() {
         var scene = Failures.promoted(Failures.hostLost(aCluster().withRpoBytes(100 << 10), "0/3008000", "0/3000000"));
-        assertThat(incident(scene).loss().withinRpo()).contains(true);
+        assertThat(incident(scene).loss().withinRpo()).isEmpty();
         assertThat(explained(scene).notes()).anyMatch(note -> note.startsWith("pg-test-1 has not rejoined"));
 
         var explanation = explained(scene.happened(Failures.rejoined(START.plusSeconds(90), "/q/it's")));

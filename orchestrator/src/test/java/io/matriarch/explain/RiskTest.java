@@ -82,6 +82,14 @@ class RiskTest {
     }
 
     @Test
+    void standbysTieThatDifferByCommitsInTransit() {
+        var scene = aCluster().primaryAt(1, "0/3020000").standbyAt(2, "0/3020000");
+
+        assertThat(risk(scene).ties()).isEmpty();
+        assertThat(risk(scene.standbyAt(3, "0/301FF00")).ties()).containsExactly("pg-test-3");
+    }
+
+    @Test
     void anOlderReportOfAStandbyIsNoLag() {
         var risk = risk(aCluster().acknowledgedUpTo("0/9000000").primaryAt(1, "0/9000100"));
 
