@@ -164,6 +164,24 @@ class ExplainCommandsTest {
     }
 
     @Test
+    void theRiskOfAllClustersHasOnlyThoseOfTheToken() throws Exception {
+        try (var guarded = TestApi.withToken("the-configured-token")) {
+            for (var cluster : List.of("pg-test", "pg-other")) {
+                var request = "{\"name\":\"%1$s\",\"role\":\"viewer\",\"clusters\":[\"%1$s\"]}".formatted(cluster);
+                var token = guarded.post("/v1/tokens", request, "Authorization", "Bearer the-configured-token")
+                        .json()
+                        .path("token")
+                        .asText();
+
+                var risks = guarded.get("/v1/risk", "Authorization", "Bearer " + token);
+
+                assertThat(risks.status()).isEqualTo(200);
+                assertThat(risks.json()).hasSize(cluster.equals("pg-test") ? 1 : 0);
+            }
+        }
+    }
+
+    @Test
     void aDryRunSendsNoCommand() {
         given(aCluster().hostVanishes(3));
 
