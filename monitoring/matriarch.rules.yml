@@ -77,7 +77,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The orchestrator on {{ $labels.instance }} is unreachable"
-          description: "PostgreSQL keeps running, but there is no automatic failover while all orchestrators are down."
+          description: "PostgreSQL keeps running. While all orchestrators are down the agents fail over, some seconds later, and no certificate is renewed."
 
   - name: postgresql
     rules:

@@ -29,7 +29,8 @@ Measures apply, idle cost, list, an overload, a restart and a storm of lost prim
 Fails if a healthy cluster changes its primary. All addresses are on loopback, in a network namespace. Needs root."""
 EXAMPLES = """\
 examples:
-  bench/fleet --rto 150
+  bench/fleet --clusters 100
+  bench/fleet --clusters 1000 --rto 150 --unreachable 0      one core cannot take 1,000 at the default pg_rto
   bench/fleet --clusters 20 --storm 10 --unreachable 0 --product old.jar"""
 
 
