@@ -32,9 +32,9 @@ ROWS = {
 class Run:
     clusters: int
     reachable: bool
-    rto_s: int = 30
     figures: dict[str, float] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
+    rto_s: int = 30
 
     @property
     def title(self) -> str:

@@ -176,7 +176,7 @@ def timed(action: Callable[[], object]) -> float:
 
 def main(product: str, libraries: str, directory: str, settings: str) -> None:
     asked = json.loads(settings)
-    run = Run(asked["clusters"], asked["reachable"], asked["rto"])
+    run = Run(asked["clusters"], asked["reachable"], rto_s=asked["rto"])
     try:
         Scenario(Servers(Path(product), Path(libraries), Path(directory)), run, asked["storm"], asked["idle"]).play()
     except (LabError, OSError, subprocess.CalledProcessError) as error:
