@@ -44,8 +44,10 @@ public final class HttpApi implements AutoCloseable {
         this.routes = routes(ports, journal, metrics, new JournalResource(backup, access.audit(), blocking));
         routes.addAll(new TokenResource(access.tokens(), ports.clock(), SecureChance.system(), blocking)
                 .routes(this::routes, settings.token().isPresent()));
+        var served = new ArrayList<>(routes);
+        served.addAll(new ConsoleResource().routes());
         this.router = new Router(
-                routes,
+                served,
                 new Guard(
                         settings,
                         new TokenVerifier(access.tokens(), Ticker.system(), blocking),
@@ -68,6 +70,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());
         routes.addAll(new EventResource(journal, new EventStream(ports.feed(), HEARTBEAT), ports.clock()).routes());
         routes.addAll(new AuditResource(ports.gateway(), journal).routes());
+        routes.addAll(new DetailResource(ports.gateway(), journal).routes());
         routes.addAll(new IncidentResource(new IncidentLogs(journal), ports.clock()).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(new CaResource(ports.tls()).routes());

@@ -1,0 +1,28 @@
+package io.matriarch.http.wire;
+
+import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.story.EventSentences;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * An event as the sentence that {@code matriarch events} prints.
+ *
+ * @param operation the operation that it belongs to
+ * @param requested by whom and why, if a command caused it
+ */
+public record HistoryLineBody(
+        long sequence, Instant at, String type, String text, Optional<String> operation, Optional<String> requested) {
+
+    public static HistoryLineBody of(EventLog.Entry entry) {
+        var json = EventBody.of(entry);
+        return new HistoryLineBody(
+                entry.sequence(),
+                entry.event().at(),
+                json.path("type").asText(),
+                EventSentences.sentence(entry.event()),
+                Optional.ofNullable(json.path("operation").textValue()),
+                entry.attribution().map(Attribution::sentence));
+    }
+}

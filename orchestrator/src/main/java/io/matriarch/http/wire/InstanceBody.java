@@ -1,0 +1,57 @@
+package io.matriarch.http.wire;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an instance reports of its parameters and of users' replication slots.
+ *
+ * @param reported false if there is no report; the empty lists then say nothing
+ */
+public record InstanceBody(
+        String instance,
+        boolean reported,
+        @JsonProperty("pending_restart") List<PendingParameter> pendingRestart,
+        List<Slot> slots,
+        @JsonProperty("slot_warnings") List<String> slotWarnings) {
+
+    public InstanceBody {
+        pendingRestart = List.copyOf(pendingRestart);
+        slots = List.copyOf(slots);
+        slotWarnings = List.copyOf(slotWarnings);
+    }
+
+    /** @param value the one in force until the restart */
+    public record PendingParameter(String parameter, String value) {}
+
+    /** @param ready on a standby, whether the slot's consumer could continue there */
+    public record Slot(String name, boolean ready, Optional<String> reason) {}
+
+    public static List<InstanceBody> all(ClusterView view) {
+        return view.state().instances().keySet().stream()
+                .map(id -> of(id, view))
+                .toList();
+    }
+
+    private static InstanceBody of(InstanceId id, ClusterView view) {
+        var report = view.parameters().getOrDefault(id, ParameterReport.NONE);
+        var reported = report.slots().orElse(SlotReport.NONE);
+        var slots = new ArrayList<Slot>();
+        reported.ready().forEach(name -> slots.add(new Slot(name, true, Optional.empty())));
+        reported.unready().forEach((name, why) -> slots.add(new Slot(name, false, Optional.of(why))));
+        return new InstanceBody(
+                id.value(),
+                view.parameters().containsKey(id),
+                report.pending().entrySet().stream()
+                        .map(pending -> new PendingParameter(pending.getKey(), pending.getValue()))
+                        .toList(),
+                slots,
+                reported.warnings());
+    }
+}
