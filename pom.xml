@@ -28,6 +28,7 @@
     <module>persistence</module>
     <module>agent</module>
     <module>orchestrator</module>
+    <module>console</module>
     <module>simulator</module>
     <module>app</module>
   </modules>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>io.matriarch</groupId>
         <artifactId>orchestrator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.matriarch</groupId>
+        <artifactId>console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -24,6 +24,11 @@
       <artifactId>simulator</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.matriarch</groupId>
+      <artifactId>console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

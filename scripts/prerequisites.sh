@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Finds what Matriarch needs on this machine, and installs what is missing or prints the command that does.
 #
-#   scripts/prerequisites.sh            everything a developer needs: JDK, Maven, servers, test tools
+#   scripts/prerequisites.sh            everything a developer needs: JDK, Maven, Node.js, servers, test tools
 #   scripts/prerequisites.sh servers    what `matriarch demo` starts: PostgreSQL, etcd, sshd, HAProxy, PgBouncer, exporter, pgBackRest
 #   scripts/prerequisites.sh live       those, and the network and disk tools of `matriarch simulate --live`
 #   scripts/prerequisites.sh lab        what `bench/failover` runs on its test hosts: servers, other HA systems, a client
@@ -11,6 +11,7 @@
 # Also sourced for its functions, in a checkout and in a package. All messages go to stderr.
 
 readonly NEEDED_JDK=25
+readonly NEEDED_NODE=18.18
 readonly RUFF_VERSION=0.16.9
 
 say() { printf '%s\n' "$*" >&2; }
@@ -67,6 +68,8 @@ missing_packages() {
     case $1 in
         linters) missing_for_linters && return ;;
         packaging) missing_for_packaging && return ;;
+        node) missing_for_node && return ;;
+        browser) { have chromium || printf 'chromium\ttests the web console\n'; } && return ;;
         venv) { for_python ensurepip || printf 'python3-venv\tinstalls Ruff\n'; } && return ;;
     esac
     have_postgresql || printf 'postgresql\tthe database server\n'
@@ -106,6 +109,10 @@ missing_for_linters() {
     [ -d /usr/lib/python3/dist-packages/psycopg2-stubs ] || printf 'python3-typeshed\tthe types of psycopg2\n'
     for_python psycopg2 || printf 'python3-psycopg2\timported by the benchmark and the soak test\n'
 }
+missing_for_node() {
+    have node || printf 'nodejs\tbuilds the web console\n'
+    have npm || printf "npm\tinstalls the web console's libraries\n"
+}
 missing_for_packaging() {
     have mvn || printf 'maven\tbuilds Matriarch\n'
     have rpmbuild || printf 'rpm\twrites the .rpm\n'
@@ -130,7 +137,7 @@ missing_for_lab() {
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `packaging`, `venv` or `all`.
+# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `packaging`, `node`, `browser`, `venv` or `all`.
 require_packages() {
     local missing package why packages=()
     missing=$(missing_packages "$1")
@@ -242,6 +249,14 @@ require_ruff() {
     ) 9>"$directory.lock" || die "could not install Ruff $RUFF_VERSION; install that version and put it on the PATH"
 }
 
+require_node() {
+    local version
+    require_packages node
+    version=$(node --version)
+    printf '%s\n' "v$NEEDED_NODE" "$version" | sort -VC ||
+        die "building the web console needs Node.js $NEEDED_NODE or newer; $(command -v node) is $version"
+}
+
 require_linters() {
     require_packages linters
     require_ruff
@@ -250,6 +265,7 @@ require_linters() {
 require_everything() {
     require_jdk
     require_packages all
+    require_node
     require_postgres_user
 }
 

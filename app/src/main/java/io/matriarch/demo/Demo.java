@@ -208,6 +208,8 @@ final class Demo {
                 ? launcher
                 : "MATRIARCH_URL=http://127.0.0.1:%d %s".formatted(ports.http(), launcher);
         narrator.say("");
+        narrator.say("Web console: http://127.0.0.1:%d/ui/".formatted(ports.http()));
+        narrator.say("");
         narrator.say("The cluster and the client run until Ctrl-C. Try these in another terminal:");
         narrator.say("");
         for (var command :

@@ -1,0 +1,25 @@
+import { useCaller } from "../shell/caller";
+import type { Action } from "./actions";
+
+interface Props {
+  action: Action;
+  stale: boolean;
+  onOpen: (action: Action) => void;
+}
+
+/** Disabled unless the server lists the route among the caller's operations. The server checks again. */
+export function ActionButton({ action, stale, onOpen }: Props) {
+  const caller = useCaller();
+  const allowed = caller.operations.includes(`POST /v1/clusters/{name}${action.route}`);
+  const obstacle = !allowed ? `Not permitted for the role ${caller.role}` : stale ? "The data is stale" : undefined;
+  return (
+    <button
+      disabled={obstacle !== undefined}
+      title={obstacle}
+      aria-label={action.instance && `${action.label} ${action.instance}`}
+      onClick={() => onOpen(action)}
+    >
+      {action.label}
+    </button>
+  );
+}

@@ -1,0 +1,8 @@
+import { createRoot } from "react-dom/client";
+import "uplot/dist/uPlot.min.css";
+import { App } from "./shell/App";
+import "./shell/base.css";
+import "./parts/parts.css";
+
+const root = document.getElementById("root");
+if (root) createRoot(root).render(<App />);

@@ -1,0 +1,28 @@
+import { useSyncExternalStore } from "react";
+
+const KEY = "matriarch.theme";
+const system = matchMedia("(prefers-color-scheme: dark)");
+const listeners = new Set<() => void>();
+
+const current = () => localStorage.getItem(KEY) ?? (system.matches ? "dark" : "light");
+
+function apply() {
+  document.documentElement.dataset.theme = current();
+  listeners.forEach((listener) => listener());
+}
+
+function subscribe(listener: () => void) {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+system.addEventListener("change", apply);
+apply();
+
+/** "light" or "dark": the system's, until the user chooses. */
+export const useTheme = () => useSyncExternalStore(subscribe, current);
+
+export function toggleTheme() {
+  localStorage.setItem(KEY, current() === "dark" ? "light" : "dark");
+  apply();
+}

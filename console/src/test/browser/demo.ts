@@ -1,0 +1,46 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+
+const JAVA = process.env.JAVA_HOME ? `${process.env.JAVA_HOME}/bin/java` : "java";
+const MATRIARCH = ["--sun-misc-unsafe-memory-access=allow", "-jar", "../app/target/matriarch.jar"];
+
+export type Demo = Awaited<ReturnType<typeof startDemo>>;
+
+/** Runs `matriarch demo`: a real orchestrator, etcd and three PostgreSQL servers. Resolves when the cluster is up. */
+export async function startDemo() {
+  const demo = spawn(JAVA, [...MATRIARCH, "demo", "--fault", "none"], { stdio: ["ignore", "pipe", "inherit"] });
+  const exited = once(demo, "exit");
+  let output = "";
+  await new Promise<void>((resolve, reject) => {
+    createInterface(demo.stdout).on("line", (line) => {
+      output += `${line}\n`;
+      if (line.includes("kill -9")) resolve();
+    });
+    exited.then(() => reject(new Error(`the demo exited:\n${output}`)), reject);
+  });
+  const printed = (pattern: RegExp) => pattern.exec(output)?.[1] ?? "";
+  const url = printed(/Web console: (\S+)/);
+
+  async function api<T>(path: string, body?: object, method = body ? "POST" : "GET"): Promise<T> {
+    const headers = { "Content-Type": "application/json" };
+    const response = await fetch(new URL(`../v1/${path}`, url), { method, headers, body: JSON.stringify(body) });
+    if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
+    return (response.status === 204 ? undefined : response.json()) as Promise<T>;
+  }
+
+  return {
+    url,
+    api,
+    /** Kills the postmaster of the instance that was the primary when the demo became ready. */
+    killFirstPrimary() {
+      const pid = Number.parseInt(readFileSync(printed(/head -1 (\S+)\)/), "utf8"));
+      process.kill(pid, "SIGKILL");
+    },
+    async stop() {
+      demo.kill("SIGTERM");
+      await exited;
+    },
+  };
+}

@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { outcomeOf } from "../../main/web/actions/actions";
+import { lastEventId } from "../../main/web/api/stream";
+import type { Cluster, EventLine, InstanceState, Replayed, Risk, Row } from "../../main/web/api/types";
+import { connectionString } from "../../main/web/cluster/connection";
+import { layOut, pastNodes } from "../../main/web/cluster/drawing";
+import { withSample } from "../../main/web/cluster/lag";
+import { matches, troubleFirst } from "../../main/web/fleet/health";
+
+const row = (instance: string, role: string, state: string): Row => ({
+  instance,
+  role,
+  state,
+  host: "10.0.0.7",
+  port: 5432,
+  lag_bytes: 8,
+});
+
+function cluster(name: string, primary = "running", replica = "streaming"): Cluster {
+  const rows = [row(`${name}-1`, "leader", primary), row(`${name}-2`, "replica", replica)];
+  return {
+    name,
+    rows,
+    sequence: 9,
+    lifecycle: "managed",
+    paused: false,
+    epoch: 1,
+    leader: `${name}-1`,
+    operations: [],
+    contents: { shortfalls: [] },
+  };
+}
+
+/** @param sources the `replicatefrom` tag of each instance; a is the primary */
+function state(sources: Record<string, string | undefined>): Replayed["state"] {
+  const instances = Object.entries(sources).map(([id, replicatefrom]): [string, InstanceState] => [
+    id,
+    { membership: "JOINED", spec: { address: id, tags: { patroni: { replicatefrom } } } },
+  ]);
+  return {
+    lifecycle: "MANAGED",
+    paused: false,
+    epoch: 1,
+    settings: { databases: [] },
+    standbys: { standbys: [] },
+    leader: { instance: "a", timeline: 1 },
+    instances: Object.fromEntries(instances),
+  };
+}
+
+const positions = (of: Replayed["state"]) =>
+  layOut(pastNodes(of)).map(({ node, depth, column }) => `${node.id} ${depth}/${column}`);
+
+test("the fleet is ordered by health, then risk, then name", () => {
+  const clusters = [
+    cluster("pg10"),
+    cluster("pg9"),
+    cluster("risky"),
+    cluster("slow", "running", "lagging"),
+    cluster("z", "crashed"),
+  ];
+  const risks = clusters.map(({ name }): Risk => ({
+    cluster: name,
+    level: name === "risky" ? "critical" : "ok",
+    findings: [],
+  }));
+  assert.deepEqual(
+    troubleFirst(clusters, risks).map((entry) => `${entry.cluster.name} ${entry.health.label}`),
+    ["z primary crashed", "slow degraded", "risky healthy", "pg9 healthy", "pg10 healthy"],
+  );
+});
+
+test("a search needs all of its words, in any case", () => {
+  const entries = troubleFirst([cluster("orders"), cluster("users")], []);
+  const found = (search: string) =>
+    entries.filter((entry) => matches(entry, search)).map((entry) => entry.cluster.name);
+  assert.deepEqual(found("ORD 10.0.0.7"), ["orders"]);
+  assert.deepEqual(found("orders users"), []);
+  assert.deepEqual(found(""), ["orders", "users"]);
+});
+
+test("a cascading replica is drawn below its source, except during a change of primary", () => {
+  const cascade = state({ a: undefined, b: undefined, c: undefined, d: "b" });
+  assert.deepEqual(positions(cascade), ["a 0/0.5", "b 1/0", "c 1/1", "d 2/0"]);
+  assert.deepEqual(positions({ ...cascade, change: { kind: "failover" } }), ["a 0/1", "b 1/0", "c 1/1", "d 1/2"]);
+});
+
+test("replicas that name each other as source are still drawn", () => {
+  assert.deepEqual(positions(state({ a: undefined, b: "c", c: "b" })), ["a 0/0", "b 0/1", "c 1/1"]);
+});
+
+test("the leader of a standby cluster is drawn below its upstream", () => {
+  const standby = { ...state({ a: undefined }), upstream: { address: "10.0.0.1", port: 5432 } };
+  assert.deepEqual(positions(standby), ["a 1/0", "upstream 0/0"]);
+});
+
+test("an event that is split across chunks is announced when it is complete", () => {
+  const first = lastEventId(": nothing new\n\nid: 7\ndata: {}\n\nid: 8");
+  assert.deepEqual(first, { id: 7, rest: "id: 8" });
+  assert.deepEqual(lastEventId(`${first.rest}1\ndata: {}\n\n`), { id: 81, rest: "" });
+  assert.equal(lastEventId(": nothing new\n\n").id, undefined);
+});
+
+test("the lag plot has a gap where no data arrived, and forgets old samples", () => {
+  const { rows } = cluster("pg");
+  const samples = withSample(withSample([], 100, rows), 130, rows);
+  assert.deepEqual(
+    samples.map(({ lags }) => lags),
+    [{ "pg-2": 8 }, {}, { "pg-2": 8 }],
+  );
+  assert.equal(withSample(samples, 1000, rows).length, 1);
+});
+
+test("an operation is completed only by its own event", () => {
+  const line = (type: string, operation: string): EventLine[] => [{ sequence: 9, at: "", text: "", type, operation }];
+  const outcome = (lines: EventLine[]) => outcomeOf("op-1", 8, lines, cluster("pg"));
+  assert.equal(outcome([]), "running");
+  assert.equal(outcome(line("switchover-completed", "op-1")), "completed");
+  assert.equal(outcome(line("switchover-abandoned", "op-1")), "failed");
+  assert.equal(outcome(line("instance-task-failed", "op-1")), "failed");
+  assert.equal(outcome(line("failover-completed", "op-2")), "unknown");
+});
+
+test("a connection string brackets IPv6 addresses and encodes names", () => {
+  assert.equal(
+    connectionString(["10.0.0.1", "fd00::2"], 5433, { name: "my db", owner: "a@b" }),
+    "postgresql://a%40b@10.0.0.1:5433,[fd00::2]:5433/my%20db",
+  );
+});
