@@ -138,11 +138,8 @@ const steps: Record<string, () => Promise<void>> = {
     await page.keyboard.press("Enter");
     await page.getByRole("alert").getByText("<img src=x").waitFor();
     await button(`${promoted}.nofailover=true`).click();
-    await page
-      .getByRole("region", { name: "What if" })
-      .getByRole("row", { name: `${promoted} rejected` })
-      .first()
-      .waitFor();
+    // The other standby is promoted, or waited for if it had not reported yet.
+    await page.getByRole("region", { name: "What if" }).getByText(`instead of "promote ${promoted}"`).waitFor();
     await inspect("incident");
   },
 

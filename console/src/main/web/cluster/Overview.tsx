@@ -54,13 +54,18 @@ export function Overview({ cluster, samples, button }: Props) {
               </td>
               <td>{row.timeline ?? "–"}</td>
               <td className="nowrap">{row.role === "leader" ? "–" : bytes(row.lag_bytes)}</td>
-              <td className="muted">{[row.note ?? [], row.advice ?? []].flat().join("; ")}</td>
+              <td className="muted">{row.note}</td>
               <td className="nowrap actions">
                 {button(restart(row.instance))} {row.instance !== cluster.leader && button(reinit(row.instance))}
               </td>
             </tr>
           ))}
         </Table>
+        {[...new Set(cluster.rows.flatMap((row) => row.advice ?? []))].map((advice) => (
+          <p key={advice} className="muted">
+            {advice}
+          </p>
+        ))}
       </Card>
       <div className="columns even">
         <Card
