@@ -9,9 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
@@ -23,6 +26,8 @@ public final class WriteSbom {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String JAR = "lib/matriarch.jar";
     private static final String SHIPPED = "io/matriarch/server/shipped/";
+    private static final String CONSOLE = "io/matriarch/console/";
+    private static final Pattern CONSOLE_LIBRARY = Pattern.compile("^== (\\S+) (\\S+) \\((.+)\\)$", Pattern.MULTILINE);
 
     private final ObjectNode bom;
     private final Path stage;
@@ -49,18 +54,33 @@ public final class WriteSbom {
 
         var jar = Files.readAllBytes(stage.resolve(JAR));
         hash(add("application", "matriarch.jar", version, JAR), jar);
-        hash(add("application", "agent.jar", version, JAR + "!/" + SHIPPED + "agent.jar"), shipped("agent.jar"));
+        hash(add("application", "agent.jar", version, JAR + "!/" + SHIPPED + "agent.jar"), inJar(SHIPPED + "agent.jar"));
         runtime("java-runtime", "runtime").put("description", "Runs the orchestrator and the command line");
         hash(
                 runtime("agent-java-runtime", JAR + "!/" + SHIPPED + "runtime.tar.gz").put("description", "Runs the agent on database hosts"),
-                shipped("runtime.tar.gz"));
+                inJar(SHIPPED + "runtime.tar.gz"));
 
         dependsOn("matriarch", List.of("matriarch.jar", "java-runtime"));
-        dependsOn("matriarch.jar", List.of(module("app"), "agent.jar"));
+        dependsOn("matriarch.jar", Stream.concat(Stream.of(module("app"), "agent.jar"), consoleLibraries().stream()).toList());
         dependsOn("agent.jar", List.of(module("agent"), "agent-java-runtime"));
         dependsOn("java-runtime", List.of());
         dependsOn("agent-java-runtime", List.of());
         bom.put("serialNumber", "urn:uuid:" + UUID.nameUUIDFromBytes(JSON.writeValueAsBytes(bom)));
+    }
+
+    /** Adds the npm packages in the console's bundle, which its list of licences names, and returns their references. */
+    private List<String> consoleLibraries() throws IOException {
+        var references = new ArrayList<String>();
+        var heading = CONSOLE_LIBRARY.matcher(new String(inJar(CONSOLE + "licences.txt"), StandardCharsets.UTF_8));
+        while (heading.find()) {
+            var purl = "pkg:npm/%s@%s".formatted(heading.group(1).replace("@", "%40"), heading.group(2));
+            var component = add("library", purl, heading.group(2), JAR + "!/" + CONSOLE + "console.js");
+            component.put("name", heading.group(1)).put("purl", purl);
+            component.putArray("licenses").addObject().put("expression", heading.group(3));
+            dependsOn(purl, List.of());
+            references.add(purl);
+        }
+        return references;
     }
 
     private ObjectNode add(String type, String reference, String version, String location) {
@@ -86,11 +106,11 @@ public final class WriteSbom {
         component.putArray("hashes").addObject().put("alg", "SHA-256").put("content", HexFormat.of().formatHex(digest));
     }
 
-    private byte[] shipped(String name) throws IOException {
+    private byte[] inJar(String name) throws IOException {
         try (var jar = new ZipFile(stage.resolve(JAR).toFile())) {
-            var entry = jar.getEntry(SHIPPED + name);
+            var entry = jar.getEntry(name);
             if (entry == null) {
-                throw new IOException("%s has no %s%s".formatted(JAR, SHIPPED, name));
+                throw new IOException("%s has no %s".formatted(JAR, name));
             }
             return jar.getInputStream(entry).readAllBytes();
         }

@@ -38,6 +38,7 @@ record Sbom(JsonNode root) {
                         .results()
                         .map(found -> "pkg:maven/%s/%s@%s".formatted(found.group(1), found.group(2), found.group(3)))
                         .toList());
+        assertThat(below("matriarch.jar")).anyMatch(one -> one.startsWith("pkg:npm/react@"));
         assertThat(String.join(" ", below("agent.jar")))
                 .contains(
                         "org.postgresql/postgresql@",
