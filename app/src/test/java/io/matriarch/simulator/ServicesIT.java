@@ -63,6 +63,7 @@ final class ServicesIT {
     private static final int LEADER = 5436;
     private static final int SLOW_READS = 5438;
     private static final int POSTGRES = 5432;
+    private static final int POOLER_OF_LEADER = 6433;
 
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
     private static final Duration STALL = Duration.ofSeconds(5);
@@ -219,8 +220,20 @@ final class ServicesIT {
         try (var writers = new ServiceClients(url(third.address(), WRITES), ServiceClients.WRITE, CLIENTS);
                 var watchers = Executors.newVirtualThreadPerTaskExecutor()) {
             await(() -> writers.areServedSince(Instant.EPOCH, Set.of(leader.toString())));
+            // Clients that stayed with a former primary's PgBouncer after a switchover leave idle connections in its
+            // pool.
+            var relay = url(next.address(), POOLER_OF_LEADER);
+            try (var earlier = new ServiceClients(relay, ServiceClients.WRITE, CLIENTS)) {
+                await(() -> earlier.areServedSince(Instant.EPOCH, Set.of(leader.toString())));
+            }
             var lost = Instant.now();
             lose(leader);
+            var relayed = watchers.submit(() -> {
+                time.rest(STALL);
+                try (var later = new ServiceClients(relay, ServiceClients.WRITE, CLIENTS)) {
+                    return firstMoment(() -> later.areServedSince(lost, Set.of(name)));
+                }
+            });
             var clients = watchers.submit(() -> firstMoment(() -> writers.areServedSince(lost, Set.of(name))));
             var address = watchers.submit(
                     () -> firstMoment(() -> serverOf(VIRTUAL_ADDRESS, POSTGRES).equals(name)));
@@ -230,6 +243,7 @@ final class ServicesIT {
             await(() -> leader().equals(next));
             var promoted = lab.api().cluster().leaderSince().orElseThrow();
             assertThat(Duration.between(promoted, clients.get())).isLessThan(AT_ONCE);
+            assertThat(Duration.between(promoted, relayed.get())).isLessThan(AT_ONCE);
             for (var other : others.entrySet()) {
                 assertThat(Duration.between(promoted, other.getValue().get()))
                         .as(other.getKey())

@@ -4,7 +4,6 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.runtime.Deadline;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -51,6 +50,27 @@ final class PoolerConsole {
         }
     }
 
+    /** Sends the commands in one write, so that the agent cannot exit between them. */
+    void tellAtOnce(List<String> commands) throws IOException {
+        var messages = commands.stream().map(PoolerConsole::query).toList();
+        var all = ByteBuffer.allocate(
+                messages.stream().mapToInt(ByteBuffer::remaining).sum());
+        messages.forEach(all::put);
+        try (var channel = connect()) {
+            var deadline = waiting.deadline(PATIENCE);
+            var ready = awaitReady(channel, deadline, new Table());
+            if (ready) {
+                send(channel, all.flip());
+            }
+            for (var left = commands.size(); ready && left > 0; left--) {
+                ready = awaitReady(channel, deadline, new Table());
+            }
+            if (!ready) {
+                throw new IOException("%s does not respond to %s".formatted(socket, commands));
+            }
+        }
+    }
+
     /**
      * The answer to a question such as {@code SHOW POOLS}: rows, by the names of the columns.
      *
@@ -66,11 +86,8 @@ final class PoolerConsole {
 
     /** Whether all was answered in time. */
     private boolean converse(List<String> commands, Table answer) throws IOException {
-        try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            channel.connect(UnixDomainSocketAddress.of(socket));
-            channel.configureBlocking(false);
+        try (var channel = connect()) {
             var deadline = waiting.deadline(PATIENCE);
-            send(channel, startup());
             var ready = awaitReady(channel, deadline, answer);
             for (var command : commands) {
                 if (ready) {
@@ -79,6 +96,18 @@ final class PoolerConsole {
                 }
             }
             return ready;
+        }
+    }
+
+    private SocketChannel connect() throws IOException {
+        var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        try {
+            channel.configureBlocking(false);
+            send(channel, startup());
+            return channel;
+        } catch (IOException failure) {
+            channel.close();
+            throw failure;
         }
     }
 

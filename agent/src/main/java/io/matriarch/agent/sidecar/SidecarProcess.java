@@ -218,10 +218,12 @@ final class SidecarProcess {
         switch (sidecar.reload()) {
             case Reload.Restart _ -> stop();
             case Reload.Signal(var signal) -> signal(signal);
-            case Reload.Console pooler ->
-                console(pooler)
-                        .tell(Stream.concat(Stream.of("RELOAD"), sidecar.orders().stream())
-                                .toList());
+            case Reload.Console pooler -> {
+                var console = console(pooler);
+                console.tell(Stream.concat(Stream.of("RELOAD"), sidecar.orders().stream())
+                        .toList());
+                StaleServerConnections.close(console);
+            }
             case Reload.Dialogue dialogue -> {
                 // What it is told now is part of what it hands on.
                 for (var correction : dialogue.corrections()) {

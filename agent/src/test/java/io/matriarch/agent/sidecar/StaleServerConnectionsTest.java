@@ -1,0 +1,54 @@
+package io.matriarch.agent.sidecar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class StaleServerConnectionsTest {
+
+    private static final List<SortedMap<String, String>> DATABASES =
+            List.of(database("shop", "10.0.0.2"), database("crm", "10.0.0.2"), database("wiki", "10.0.0.2"));
+
+    @Test
+    void findsDatabasesThatWaitForAnUnreachableFormerPrimaryWithOneProbe() {
+        var servers = List.of(
+                server("shop", "active", "10.0.0.1"),
+                server("crm", "active", "10.0.0.1"),
+                server("wiki", "idle", "10.0.0.1"));
+        var probed = new ArrayList<InetSocketAddress>();
+
+        assertThat(StaleServerConnections.databases(servers, DATABASES, address -> !probed.add(address)))
+                .containsExactly("crm", "shop");
+        assertThat(probed).containsExactly(new InetSocketAddress("10.0.0.1", 6433));
+    }
+
+    @Test
+    void leavesAReachableFormerPrimaryAlone() {
+        var servers = List.of(server("shop", "active", "10.0.0.1"));
+
+        assertThat(StaleServerConnections.databases(servers, DATABASES, _ -> true))
+                .isEmpty();
+    }
+
+    @Test
+    void leavesTheConfiguredServerAndLocalSocketsAlone() {
+        var servers = List.of(server("shop", "active", "10.0.0.2"), server("crm", "active", "unix"));
+
+        assertThat(StaleServerConnections.databases(servers, DATABASES, _ -> false))
+                .isEmpty();
+    }
+
+    private static SortedMap<String, String> database(String name, String host) {
+        return new TreeMap<>(Map.of("name", name, "host", host));
+    }
+
+    private static SortedMap<String, String> server(String database, String state, String address) {
+        return new TreeMap<>(Map.of("database", database, "state", state, "addr", address, "port", "6433"));
+    }
+}
