@@ -23,6 +23,8 @@ SYSTEMS = {
     for s in (
         System("matriarch-async", "Matriarch, async", "matriarch.sh", ("1048576",), "test"),
         System("matriarch-quorum", "Matriarch, quorum", "matriarch.sh", ("0",), "test"),
+        System("async-no-tls", "Matriarch, async, no TLS", "matriarch.sh", ("1048576", "30", "false"), "test"),
+        System("quorum-no-tls", "Matriarch, quorum, no TLS", "matriarch.sh", ("0", "30", "false"), "test"),
         System("patroni", "Patroni 30/10/10", "patroni.sh", ("30", "10", "10"), "postgres"),
         System("patroni-fast", "Patroni 20/1/3", "patroni.sh", ("20", "1", "3"), "postgres"),
         System("pgaf", "pg_auto_failover", "pgaf.sh", (), "postgres"),
@@ -46,7 +48,7 @@ REJOIN = 120  # s for the old primary to come back; after that the cluster is bu
 def options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bench/failover", usage="bench/failover [OPTIONS]; --help has them all")
     parser.add_argument("--runs", type=positive, default=5)
-    parser.add_argument("--only", type=chosen_of(SYSTEMS), default=list(SYSTEMS))
+    parser.add_argument("--only", type=chosen_of(SYSTEMS), default=[key for key in SYSTEMS if "no-tls" not in key])
     parser.add_argument("--faults", type=chosen_of(FAULTS), default=list(FAULTS))
     parser.add_argument("--out", type=Path, default=HOME / "target" / "failover.json")
     return parser.parse_args()

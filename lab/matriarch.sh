@@ -2,7 +2,7 @@
 # Matriarch on the lab's hosts: an etcd, a real sshd on every database host, an orchestrator on the client's host, and the
 # inventory applied over SSH: cluster pg-test.
 #
-#   lab/matriarch.sh up [PG_RPO] [PG_RTO]    on hosts that net.sh has made; PG_RPO 0 is quorum mode
+#   lab/matriarch.sh up [RPO] [RTO] [TLS]    on hosts that net.sh has made; pg_rpo 0 is quorum mode; pg_tls is true or false
 #   lab/matriarch.sh ready                   whether one leads and all others stream
 #   lab/matriarch.sh switchover              hands over to another
 #   lab/matriarch.sh boot I                  host I, which has crashed, comes back
@@ -53,7 +53,7 @@ matriarch.node.base-directory = "$D/nodes"
 matriarch.postgres.bin-directory = "$PG_BIN"
 C
 }
-inventory() { # PG_RPO PG_RTO
+inventory() { # PG_RPO PG_RTO PG_TLS
     local host role=primary
     cat <<C
 all:
@@ -71,6 +71,7 @@ C
         pg_cluster: pg-test
         pg_rpo: $1
         pg_rto: $2
+        pg_tls: $3
         pg_users: [{ name: test, password: test, superuser: $LAB_SUPERUSER }]
         pg_databases: [{ name: test, owner: test }]
         pg_parameters: $(parameters shared_buffers=64MB) # as with Patroni: by itself each takes a quarter of a machine that it shares here
@@ -96,7 +97,7 @@ start_orchestrator() { # SECONDS to wait for it
     (exec ip netns exec "$(namespace ctl)" "$lab/../matriarch" server --config "$D/matriarch.conf") >>"$D/server.log" 2>&1 &
     wait_for "$1" answers
 }
-up() { # PG_RPO PG_RTO
+up() { # PG_RPO PG_RTO PG_TLS
     local host
     fresh_directory
     mkdir -p /run/sshd "$D/server" "$D/nodes"
@@ -106,7 +107,7 @@ up() { # PG_RPO PG_RTO
     keys
     for host in $LAB_HOSTS; do start_sshd "$host"; done
     configuration >"$D/matriarch.conf"
-    inventory "$1" "$2" >"$D/inventory.yml"
+    inventory "$1" "$2" "$3" >"$D/inventory.yml"
     start_orchestrator 60
     cli apply "$D/inventory.yml" >"$D/apply.log" 2>&1 || {
         tail "$D/apply.log" >&2
@@ -123,7 +124,7 @@ ready() {
 }
 
 case ${1:-} in
-    up) up "${2:-1048576}" "${3:-30}" ;;
+    up) up "${2:-1048576}" "${3:-30}" "${4:-true}" ;;
     ready) ready ;;
     switchover) cli switchover pg-test ;;
     boot)
