@@ -1,0 +1,1 @@
+"""Compares the successor that `matriarch risk` names with the one that a failover promotes."""
