@@ -27,10 +27,11 @@ public final class JdbcEventLog implements EventLog {
     private static final String CLUSTERS =
             "SELECT DISTINCT \"persistence_id\" FROM \"event_journal\" WHERE \"persistence_id\" LIKE ?";
 
-    private static final String EVENTS =
+    /** Orders by the whole primary key: otherwise H2 reads and sorts all later events for each page. */
+    static final String EVENTS =
             "SELECT \"sequence_number\", \"event_ser_id\", \"event_ser_manifest\", \"event_payload\""
                     + " FROM \"event_journal\" WHERE \"persistence_id\" = ? AND \"sequence_number\" >= ?"
-                    + " ORDER BY \"sequence_number\" LIMIT ?";
+                    + " ORDER BY \"persistence_id\", \"sequence_number\" LIMIT ?";
 
     private final Transactions transactions;
     private final JournalCodec codec = new JournalCodec();
