@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
+import io.matriarch.agent.rest.WriteApi;
 import io.matriarch.agent.tls.CertificateWatch;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
@@ -57,6 +58,7 @@ final class AgentProcess {
 
     private final LastAnswer lastAnswer = new LastAnswer();
     private final Https https;
+    private final OrchestratorCalls calls;
 
     /**
      * @param admission by what etcd lets {@code lease} in
@@ -89,6 +91,7 @@ final class AgentProcess {
         this.ticker = ticker;
         this.clock = clock;
         this.https = new Https(config);
+        this.calls = new OrchestratorCalls(clock.instant().toEpochMilli() * 1_000);
     }
 
     /**
@@ -110,10 +113,12 @@ final class AgentProcess {
                 var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
                 var control = ControlServer.start(socket, welcome(), input -> {
                     beginHttps(input, port);
+                    calls.hear(input);
                     inputs.add(input);
                 })) {
-            var publisher =
-                    new Publisher(lease, walDirectory, threads, clock, byEtcd -> inputs.add(new Input.Heard(byEtcd)));
+            calls.sendThrough(control::sendToNewest);
+            var publisher = new Publisher(
+                    lease, walDirectory, threads, clock, byEtcd -> inputs.add(new Input.Heard(byEtcd)), calls);
             var outlets = new AgentLoop.Outlets(
                     server,
                     backups,
@@ -149,14 +154,16 @@ final class AgentProcess {
     }
 
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
+        var inquiry = new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served);
         return RestServer.start(
-                new InetSocketAddress(
-                        InetAddress.ofLiteral(config.address().value()),
-                        config.settings().restPort()),
-                https,
-                snapshot,
-                new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served),
-                ticker);
+                        new InetSocketAddress(
+                                InetAddress.ofLiteral(config.address().value()),
+                                config.settings().restPort()),
+                        https,
+                        snapshot,
+                        inquiry,
+                        ticker)
+                .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()));
     }
 
     /** Before the agent sees that configuration: once it has confirmed it, the other members check this port over HTTPS. */

@@ -74,6 +74,15 @@ final class ControlServer implements AutoCloseable {
         }
     }
 
+    /** Sends to the orchestrator that has connected last; false if none is connected. */
+    boolean sendToNewest(FromAgent message) {
+        var newest = open.lastEntry();
+        if (newest != null) {
+            newest.getValue().send(message);
+        }
+        return newest != null;
+    }
+
     /** Tells all. */
     void tell(FromAgent message) {
         open.values().forEach(channel -> channel.send(message));

@@ -37,6 +37,9 @@ final class Orders {
             case ToAgent.Perform perform -> perform(turn, channel, perform);
             case ToAgent.Consider(var appeal) -> Failsafe.asked(turn, appeal);
             case ToAgent.Confirm(var appeal, var by) -> Failsafe.confirmed(turn, appeal, by);
+            // The shell has passed it to the REST client that waits for it.
+            case ToAgent.Replied _ -> {}
+            case ToAgent.Reload() -> ServerTasks.requestReconfigure(turn);
             case ToAgent.RequestReport() -> Reporting.requested(turn);
             case ToAgent.FindDrift(var question) -> turn.act(new Action.FindDrift(channel, question));
             case ToAgent.Retire(var onlyIfIdle) -> {

@@ -2,14 +2,18 @@ package io.matriarch.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.matriarch.agent.patroni.ForeignWrites;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.SteadyKeys;
 import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.rest.Orchestrator;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.RestReply;
+import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,6 +52,9 @@ final class Publisher {
     private final Consumer<Boolean> hearing;
     private final AtomicReference<@Nullable Due> waiting = new AtomicReference<>();
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final Orchestrator orchestrator;
+    private ForeignWrites foreign = new ForeignWrites();
+    private Optional<LeaseHandle> guarded = Optional.empty();
     private final SteadyKeys steady = new SteadyKeys();
     private volatile Optional<HistoryOf> historyOf = Optional.empty();
     private volatile JsonNode history = NONE;
@@ -58,6 +67,18 @@ final class Publisher {
      * @param hearing told whether etcd takes anything, when that changes; at the beginning it is taken for granted
      */
     Publisher(LeaderLease lease, Path walDirectory, Executor threads, InstantSource clock, Consumer<Boolean> hearing) {
+        this(lease, walDirectory, threads, clock, hearing, (_, _) -> RestReply.of(RestReply.Status.UNAVAILABLE, ""));
+    }
+
+    /** @param orchestrator records the writes of others that are undone */
+    Publisher(
+            LeaderLease lease,
+            Path walDirectory,
+            Executor threads,
+            InstantSource clock,
+            Consumer<Boolean> hearing,
+            Orchestrator orchestrator) {
+        this.orchestrator = orchestrator;
         this.lease = lease;
         this.walDirectory = walDirectory;
         this.threads = threads;
@@ -106,14 +127,18 @@ final class Publisher {
                 ? PatroniKeys.cluster(due.report(), due.config(), isToBeShown(due) ? history : NONE)
                 : new TreeMap<String, String>();
         keys.computeIfPresent("status", steady::of);
-        var taken = lease.publish(
-                new Publication(
-                        due.config().instance(),
-                        steady.of("member", PatroniKeys.member(due.report(), due.config())),
-                        due.config().lease().ttl(),
-                        due.leader(),
-                        keys),
-                PATIENCE);
+        var overwritten = overwritten(due);
+        if (!overwritten.isEmpty()) {
+            // Only a new leadership writes the keys again that it believes to be in place.
+            publish(due, Optional.empty(), new TreeMap<>());
+        }
+        var taken = publish(due, due.leader(), keys);
+        if (guarded.isPresent()) {
+            foreign.published(keys, taken);
+        }
+        if (taken) {
+            overwritten.forEach(this::report);
+        }
         if (taken) {
             seenEpochSeconds = clock.instant().getEpochSecond();
         } else {
@@ -123,6 +148,33 @@ final class Publisher {
             heard = taken;
             hearing.accept(taken);
         }
+    }
+
+    private boolean publish(Due due, Optional<LeaseHandle> leader, SortedMap<String, String> keys) {
+        var member = steady.of("member", PatroniKeys.member(due.report(), due.config()));
+        return lease.publish(
+                new Publication(
+                        due.config().instance(), member, due.config().lease().ttl(), leader, keys),
+                PATIENCE);
+    }
+
+    /** Looked for by the leader, and only where patronictl is meant to make changes. */
+    private List<RestRequest.Key> overwritten(Due due) {
+        var leader = due.leader().filter(_ -> due.config().patroni().isPresent());
+        if (!leader.equals(guarded)) {
+            guarded = leader;
+            foreign = new ForeignWrites();
+        }
+        return leader.flatMap(_ -> lease.shown(ForeignWrites.KEYS, PATIENCE))
+                .map(foreign::in)
+                .orElse(List.of());
+    }
+
+    private void report(RestRequest.Key key) {
+        LOG.warn(
+                "the key {} in etcd was changed by another client, and has been reset",
+                key.name().toLowerCase(Locale.ROOT));
+        threads.execute(() -> orchestrator.ask(new RestRequest.Overwritten(key), Optional.empty()));
     }
 
     /** Not before it is known who led after whom: what the last leader has written of that would be lost. */

@@ -17,6 +17,14 @@ final class DryRun {
     @Option(names = "--output", paramLabel = "text|json", description = "Output format of --dry-run (default: text).")
     private ReplayCommand.@Nullable Output output;
 
+    boolean isWanted() {
+        return wanted;
+    }
+
+    boolean isJson() {
+        return output == ReplayCommand.Output.json;
+    }
+
     /** Shows the preview at {@code query} if one is wanted, and says whether it was. */
     boolean show(Shell shell, ServerClient server, Query query) {
         if (!wanted) {

@@ -11,7 +11,19 @@ public final class InstanceTable {
 
     /** A line for the head, and one for each row. */
     public static List<String> lines(List<RowBody> rows) {
-        var table = new Table("CLUSTER", "INSTANCE", "HOST", "PORT", "ROLE", "STATE", "TL", "LAG", "EPOCH", "NOTE");
+        var table = new Table(
+                "CLUSTER",
+                "INSTANCE",
+                "HOST",
+                "PORT",
+                "ROLE",
+                "STATE",
+                "TL",
+                "LAG",
+                "EPOCH",
+                "VERSION",
+                "INSTALLED",
+                "NOTE");
         for (var row : rows) {
             table.add(
                     row.cluster(),
@@ -23,6 +35,8 @@ public final class InstanceTable {
                     row.timeline().map(String::valueOf).orElse("-"),
                     row.lagBytes().map(Amounts::bytes).orElse("-"),
                     Long.toString(row.epoch()),
+                    row.version().orElse("-"),
+                    row.installedVersion().orElse("-"),
                     row.note().orElse(""));
         }
         return table.lines();

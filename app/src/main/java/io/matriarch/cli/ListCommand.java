@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch list pg-test --output json",
             "",
             "JSON output is an array of {cluster, instance, host, port, role, state, timeline, lag_bytes, epoch}.",
-            "role is leader or replica; unknown values are null."
+            "role is leader or replica; unknown values are null. A running server also has version and installed_version."
         })
 final class ListCommand extends ClientCommand {
 
@@ -72,11 +72,11 @@ final class ListCommand extends ClientCommand {
                 : Stream.of(server.get(Paths.cluster(cluster), ClusterBody.class));
     }
 
-    /** Exactly the promised fields, unknown ones as null. */
+    /** The promised fields, unknown ones as null, and the versions of a running server. */
     private static JsonNode json(List<RowBody> rows) {
         ArrayNode array = JSON.createArrayNode();
         for (var row : rows) {
-            array.addObject()
+            var node = array.addObject()
                     .put("cluster", row.cluster())
                     .put("instance", row.instance())
                     .put("host", row.host())
@@ -86,6 +86,8 @@ final class ListCommand extends ClientCommand {
                     .put("timeline", row.timeline().orElse(null))
                     .put("lag_bytes", row.lagBytes().orElse(null))
                     .put("epoch", row.epoch());
+            row.version().ifPresent(version -> node.put("version", version));
+            row.installedVersion().ifPresent(version -> node.put("installed_version", version));
         }
         return array;
     }

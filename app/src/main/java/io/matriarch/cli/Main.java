@@ -113,6 +113,8 @@ public final class Main implements Runnable {
             new PauseCommand(shell),
             new ResumeCommand(shell),
             new RestartCommand(shell),
+            new UpgradeCommand(shell),
+            ScheduleCommand.withSubcommands(shell),
             new ReinitCommand(shell),
             new RotateCommand(shell),
             new BackupCommand(shell),

@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -14,7 +15,7 @@ abstract class OperationCommand extends ChangeCommand {
             paramLabel = "DURATION",
             converter = Durations.class,
             description =
-                    "Maximum time to wait, e.g. 90s (default: 2m; 24h for backup, 48h for restore). The operation continues on the server.")
+                    "Maximum time to wait, e.g. 90s (default: 2m; 2h for a rolling restart or an upgrade, 24h for backup, 48h for restore). The operation continues on the server.")
     private @Nullable Duration timeout;
 
     @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
@@ -30,14 +31,17 @@ abstract class OperationCommand extends ChangeCommand {
             return ExitCode.DONE;
         }
         var answer = begin(server);
-        var story = new OperationStory(server, shell());
+        var story = new OperationStory(
+                server, output().map(MaintenanceOutput::progress).orElse(shell()));
         var parting = "the operation continues on the server; see matriarch events " + cluster();
-        return noWait
+        var exitCode = noWait
                 ? story.begin(answer)
                 : Parting.during(
                         shell(),
                         parting,
                         () -> story.follow(cluster(), answer, timeout == null ? patience() : timeout));
+        output().ifPresent(output -> output.result(answer, !noWait));
+        return exitCode;
     }
 
     abstract ClusterName cluster();
@@ -45,6 +49,11 @@ abstract class OperationCommand extends ChangeCommand {
     /** Shows what would happen if only that was asked for, and says whether it was. */
     boolean previews(ServerClient server) {
         return false;
+    }
+
+    /** Present if the command prints a result after its progress. */
+    Optional<MaintenanceOutput> output() {
+        return Optional.empty();
     }
 
     /** How long it is waited for when nobody says so. */

@@ -22,6 +22,7 @@ import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRedeclared;
+import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
@@ -41,6 +42,10 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.ScheduleSkipped;
+import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -99,6 +104,11 @@ sealed interface OperationEnd {
             case PromotionStarted e -> Optional.empty();
             case RevocationStarted e -> Optional.empty();
             case RolloutStarted e -> Optional.empty();
+            case ScheduleCreated _,
+                    ScheduleTriggered _,
+                    ScheduleCancelled _,
+                    ScheduleSkipped _,
+                    InstanceReloadOrdered _ -> Optional.empty();
             case StandbySetChosen e -> Optional.empty();
             case InstanceAdded e -> Optional.empty();
             case InstanceJoined e -> Optional.empty();

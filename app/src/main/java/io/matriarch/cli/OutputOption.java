@@ -23,4 +23,8 @@ final class OutputOption {
                 shell.say(WireJson.lenient().<JsonNode>valueToTree(json).toPrettyString());
         }
     }
+
+    boolean isJson() {
+        return format == Format.json;
+    }
 }

@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ClusterBody;
+import io.matriarch.http.wire.ScheduledSwitchoverRequest;
 import io.matriarch.http.wire.SwitchoverRequest;
 import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.id.ClusterName;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch switchover pg-test",
             "  matriarch switchover pg-test --dry-run",
             "  matriarch switchover pg-test --candidate pg-test-2",
+            "  matriarch switchover pg-test --at 2027-01-31T02:00+01:00",
             "",
             "Waits up to 30 s for the replication slots on the candidate to be synchronized, and is refused if they are not ready by then."
         })
@@ -44,6 +46,9 @@ final class SwitchoverCommand extends OperationCommand {
     @Mixin
     private final DryRun dryRun = new DryRun();
 
+    @Mixin
+    private final StartTime start = new StartTime();
+
     SwitchoverCommand(Shell shell) {
         super(shell);
     }
@@ -55,6 +60,12 @@ final class SwitchoverCommand extends OperationCommand {
 
     @Override
     boolean previews(ServerClient server) {
+        if (start.text().isPresent()) {
+            if (dryRun.isWanted()) {
+                output().orElseThrow().plan(begin(server));
+            }
+            return dryRun.isWanted();
+        }
         return dryRun.show(
                 shell(),
                 server,
@@ -62,8 +73,18 @@ final class SwitchoverCommand extends OperationCommand {
     }
 
     @Override
+    Optional<MaintenanceOutput> output() {
+        return start.text().map(_ -> new MaintenanceOutput(shell(), cluster, dryRun.isJson(), ""));
+    }
+
+    @Override
     AnswerBody begin(ServerClient server) {
-        var body = new SwitchoverRequest(Optional.ofNullable(candidate).map(InstanceId::value));
+        var name = Optional.ofNullable(candidate).map(InstanceId::value);
+        if (start.text().isPresent()) {
+            var request = new ScheduledSwitchoverRequest(start.text().get(), name, Optional.of(dryRun.isWanted()));
+            return server.post(Paths.cluster(cluster) + "/schedules/switchover", request, AnswerBody.class);
+        }
+        var body = new SwitchoverRequest(name);
         var deadline = shell().deadline(FOR_SLOTS);
         for (var first = true; ; first = false) {
             try {

@@ -24,13 +24,13 @@ import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationStarted;
-import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.TaskKind;
@@ -110,6 +110,10 @@ public final class ClusterDecider {
                         ? accepted(new ClusterResumed(now))
                         : refused(new Refusal.NothingToDo("cluster %s is not paused".formatted(state.name())));
             case ClusterCommand.Restart c -> startTask(c.instance(), TaskKind.RESTART);
+            case ClusterCommand.Maintain c -> Scheduling.decide(state, c, seen, now, ids);
+            case ClusterCommand.CancelSchedule c -> Scheduling.cancel(state, c.schedule(), now);
+            case ClusterCommand.AbortRestart c -> RestartPlanner.abort(state, now);
+            case ClusterCommand.Unsupported c -> accepted(new CommandRefused(c.name(), "unsupported", c.reason(), now));
             case ClusterCommand.Reinit c ->
                 state.isLedBy(c.instance())
                         ? refused(new Refusal.LeadsTheCluster(c.instance()))
@@ -204,8 +208,8 @@ public final class ClusterDecider {
         if (state.leader().isEmpty() || (changed.isEmpty() && !isAnythingLeftToRollOut())) {
             return Optional.empty();
         }
-        underWay.ifPresent(
-                before -> events.add(new RolloutAbandoned(before, "superseded by a newer parameter change", now)));
+        state.rollout()
+                .ifPresent(before -> events.add(before.abandoned("superseded by a newer parameter change", now)));
         var operation = ids.next();
         events.add(new RolloutStarted(operation, changed, now));
         return Optional.of(operation);

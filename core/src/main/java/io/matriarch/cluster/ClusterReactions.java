@@ -194,6 +194,9 @@ public final class ClusterReactions {
             events.addAll(RolloutProgress.events(state, leader, seen, now, ids));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+            events.addAll(Scheduling.events(state, seen, now, ids));
+        }
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(Relief.events(state, leader, seen, now, ids));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {

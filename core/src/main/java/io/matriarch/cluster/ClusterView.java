@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -7,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.ServerVersion;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +62,8 @@ public record ClusterView(
      * @param epoch the epoch that the instance has accepted
      * @param note progress or what is wrong, for people
      * @param advice lasting limits of its host, with their remedy
+     * @param version of the running server
+     * @param installedVersion what it would run after a restart
      */
     public record Row(
             InstanceId instance,
@@ -71,7 +75,36 @@ public record ClusterView(
             Optional<Long> lagBytes,
             Epoch epoch,
             Optional<String> note,
-            List<String> advice) {
+            List<String> advice,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> version,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installedVersion) {
+
+        /** Without versions. */
+        public Row(
+                InstanceId instance,
+                NodeAddress host,
+                int port,
+                String role,
+                String state,
+                Optional<Timeline> timeline,
+                Optional<Long> lagBytes,
+                Epoch epoch,
+                Optional<String> note,
+                List<String> advice) {
+            this(
+                    instance,
+                    host,
+                    port,
+                    role,
+                    state,
+                    timeline,
+                    lagBytes,
+                    epoch,
+                    note,
+                    advice,
+                    Optional.empty(),
+                    Optional.empty());
+        }
 
         public Row {
             advice = List.copyOf(advice);

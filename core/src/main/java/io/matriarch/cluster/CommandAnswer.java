@@ -11,6 +11,15 @@ import java.util.Optional;
 /** What came of a command. */
 public sealed interface CommandAnswer {
 
+    /** The answer to a dry run: the events are numbered as if they followed {@code sequence}, and are not in the journal. */
+    static CommandAnswer preview(long sequence, Decision decision) {
+        return switch (decision) {
+            case Decision.Accepted(var _, var events) ->
+                Accepted.endingAt(sequence + events.size(), Optional.empty(), events);
+            case Decision.Refused(var refusal) -> new Refused(refusal);
+        };
+    }
+
     /**
      * Persisted and under way or done.
      *

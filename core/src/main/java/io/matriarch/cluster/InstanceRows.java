@@ -55,7 +55,9 @@ final class InstanceRows {
                 row.epoch(),
                 Optional.of(
                         isAttached ? why : row.note().map(note -> note + "; ").orElse("") + why),
-                row.advice());
+                row.advice(),
+                row.version(),
+                row.installedVersion());
     }
 
     /** The repositories of backups, by the instance that has seen them. */
@@ -104,7 +106,9 @@ final class InstanceRows {
                 node.report().map(AgentReport::troubles).orElse(List.of()).stream()
                         .filter(trouble -> trouble.startsWith(AgentReport.ADVICE))
                         .map(trouble -> trouble.substring(AgentReport.ADVICE.length()))
-                        .toList());
+                        .toList(),
+                Versions.running(node),
+                Versions.installed(node));
     }
 
     private static boolean isToBeFirstLeader(ClusterState state, InstanceState instance) {

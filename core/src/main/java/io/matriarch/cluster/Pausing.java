@@ -26,14 +26,14 @@ final class Pausing {
     }
 
     /** An operation would be left half done. */
-    private static Optional<Refusal> underWay(ClusterState state) {
+    static Optional<Refusal> underWay(ClusterState state) {
         var tasks = state.instances().values().stream()
                 .flatMap(instance -> instance.task().stream()
                         .map(task -> new Refusal.Busy(
                                 "%s of %s".formatted(task.kind().word(), instance.id()), task.operation())));
         var change = state.change().stream()
                 .map(one -> new Refusal.Busy("a leader change to " + one.subject(), one.operation()));
-        var rollout = state.rollout().stream().map(one -> new Refusal.Busy("a parameter rollout", one.operation()));
+        var rollout = state.rollout().stream().map(one -> new Refusal.Busy("a " + one.words(), one.operation()));
         return Stream.of(change, rollout, tasks)
                 .<Refusal>flatMap(busy -> busy)
                 .findFirst()

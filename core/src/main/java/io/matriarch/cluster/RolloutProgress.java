@@ -12,12 +12,12 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.RestartPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -32,6 +32,8 @@ import java.util.stream.Stream;
  *
  * <p>A standby does not start with fewer connections than its primary has, and some other settings are like that. Where less is declared,
  * standbys keep what they have ({@link ParameterReport#held}), the leader is restarted where it is, and they follow.
+ *
+ * <p>A rolling restart or a minor upgrade is the same, with a {@link RestartPlan} that names further instances to restart.
  */
 final class RolloutProgress {
 
@@ -68,12 +70,16 @@ final class RolloutProgress {
     private List<ClusterEvent> next() {
         return failure()
                 .or(this::refusal)
+                .or(this::wrongVersion)
                 .map(this::giveUp)
                 .or(() -> missing().map(this::await))
                 .or(this::nextStandby)
                 .or(this::leaderAtLast)
                 .orElseGet(() -> List.of(new RolloutCompleted(
-                        rollout.operation(), List.copyOf(rollout.turns().keySet()), now)));
+                        rollout.operation(),
+                        List.copyOf(rollout.turns().keySet()),
+                        rollout.restart().map(RestartPlan::scope),
+                        now)));
     }
 
     private Optional<String> failure() {
@@ -106,6 +112,33 @@ final class RolloutProgress {
                 .findFirst();
     }
 
+    /** The packages were changed again, and a restart would not lead to the planned version. */
+    private Optional<String> wrongVersion() {
+        return rollout.restart()
+                .flatMap(RestartPlan::version)
+                .flatMap(planned -> instances()
+                        .map(InstanceState::id)
+                        .filter(this::isOwedARestart)
+                        .flatMap(id -> Versions.installed(seen.node(id))
+                                .filter(installed -> !installed.equals(planned))
+                                .map(installed ->
+                                        "%s now has PostgreSQL %s installed, not %s".formatted(id, installed, planned))
+                                .stream())
+                        .findFirst());
+    }
+
+    /** Whether the plan still calls for its restart. An upgrade goes by the version that runs, whatever was tried. */
+    private boolean isOwedARestart(InstanceId id) {
+        return rollout.restart()
+                .filter(plan -> plan.includes(id))
+                .filter(plan -> switch (plan.scope()) {
+                    case ALL -> !rollout.turns().containsKey(id);
+                    case PENDING -> parameters(id).isEmpty();
+                    case OUTDATED -> !Versions.running(seen.node(id)).equals(plan.version());
+                })
+                .isPresent();
+    }
+
     /** For whom the next step has to wait. */
     private Optional<String> missing() {
         return instances().flatMap(instance -> missing(instance).stream()).findFirst();
@@ -116,6 +149,11 @@ final class RolloutProgress {
         var id = instance.id();
         if (rollout.turns().containsKey(id) && !isBack(instance)) {
             return Optional.of("%s has not recovered from its restart: %s".formatted(id, describe(id)));
+        }
+        if (isOwedARestart(id)
+                && !state.isLedBy(id)
+                && !(isBack(instance) && instance.membership() == Membership.JOINED)) {
+            return Optional.of("%s is not ready for its restart: %s".formatted(id, describe(id)));
         }
         var isUpToDate = parameters(id)
                 .filter(parameters -> parameters.isOf(state.settingsOf(id)))
@@ -148,7 +186,8 @@ final class RolloutProgress {
         return instances()
                 .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
                 .filter(instance -> parameters(instance.id())
-                        .filter(mine -> mine.waits() || (leaderIsThrough && !isThrough(mine)))
+                        .filter(mine ->
+                                isOwedARestart(instance.id()) || mine.waits() || (leaderIsThrough && !isThrough(mine)))
                         .isPresent())
                 .findFirst()
                 .map(instance -> isEnoughWithout(instance.id())
@@ -175,7 +214,7 @@ final class RolloutProgress {
      * where nobody else has the parameters the leader is restarted where it is.
      */
     private Optional<List<ClusterEvent>> leaderAtLast() {
-        if (parameters(leader.instance()).filter(this::isThrough).isPresent()) {
+        if (isDone(leader.instance())) {
             return Optional.empty();
         }
         var successors = instances()
@@ -183,11 +222,15 @@ final class RolloutProgress {
                         !state.isLedBy(instance.id()) && instance.spec().mayLead())
                 .map(InstanceState::id)
                 .filter(id -> Streaming.isConfirmed(state, seen, id))
-                .filter(id -> parameters(id).filter(this::isThrough).isPresent())
+                .filter(this::isDone)
                 .sorted(Comparator.comparing(
                                 (InstanceId id) -> seen.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
+        if (successors.isEmpty()
+                && rollout.restart().filter(plan -> !plan.inPlace()).isPresent()) {
+            return Optional.of(await("no standby is ready to take over from %s".formatted(leader.instance())));
+        }
         if (successors.isEmpty()) {
             return Optional.of(
                     seen.key() instanceof LeaderKey.Unknown(var why)
@@ -195,13 +238,19 @@ final class RolloutProgress {
                                     .formatted(leader.instance(), why))
                             : restart(leader.instance()));
         }
-        var reason = "%s requires a restart of %s, the last instance with a pending restart"
-                .formatted(waiting(), leader.instance());
+        var reason = rollout.restart()
+                .map(RestartPlan::title)
+                .orElseGet(() -> "%s requires a restart of %s, the last instance with a pending restart"
+                        .formatted(waiting(), leader.instance()));
         var best = carriedOut(new ClusterCommand.Switchover(Optional.empty()), reason);
         return Optional.of(
                 best.stream().allMatch(event -> leadsTo(successors, event))
                         ? best
                         : carriedOut(new ClusterCommand.Switchover(Optional.of(successors.getFirst())), reason));
+    }
+
+    private boolean isDone(InstanceId id) {
+        return parameters(id).filter(this::isThrough).isPresent() && !isOwedARestart(id);
     }
 
     private static boolean leadsTo(List<InstanceId> successors, ClusterEvent event) {
@@ -211,12 +260,17 @@ final class RolloutProgress {
     private List<ClusterEvent> restart(InstanceId id) {
         var turn = Optional.ofNullable(rollout.turns().get(id));
         if (turn.filter(before -> before.times() >= MOST_TURNS).isPresent()) {
-            return giveUp("%s still has a pending restart after it was restarted".formatted(id));
+            return giveUp("%s still %s after it was restarted"
+                    .formatted(id, isOwedARestart(id) ? "runs its old version" : "has a pending restart"));
         }
         var names = parameters(id)
                 .map(mine -> String.join(", ", mine.waits() ? mine.pending().keySet() : mine.held()))
                 .orElse("");
-        return carriedOut(new ClusterCommand.Restart(id), "the change of %s requires a restart".formatted(names));
+        return carriedOut(
+                new ClusterCommand.Restart(id),
+                rollout.restart()
+                        .map(RestartPlan::title)
+                        .orElse("the change of %s requires a restart".formatted(names)));
     }
 
     private String waiting() {
@@ -241,7 +295,7 @@ final class RolloutProgress {
     }
 
     private List<ClusterEvent> giveUp(String why) {
-        return List.of(new RolloutAbandoned(rollout.operation(), why, now));
+        return List.of(rollout.abandoned(why, now));
     }
 
     private Stream<InstanceState> instances() {

@@ -324,6 +324,9 @@ public final class ClusterActor
             return Effect().reply(execute.replyTo(), new CommandAnswer.Refused(refusal.get()));
         }
         var decision = ClusterDecider.decide(state, execute.command(), seen, now, surroundings.ids());
+        if (execute.command() instanceof ClusterCommand.Maintain maintain && maintain.dryRun()) {
+            return Effect().reply(execute.replyTo(), CommandAnswer.preview(lastSequenceNumber(context), decision));
+        }
         return switch (decision) {
             case Decision.Accepted accepted -> onAccepted(state, execute, accepted);
             case Decision.Refused refused -> onRefused(state, execute, refused.refusal());
@@ -392,6 +395,7 @@ public final class ClusterActor
         seen = Sightings.add(state, seen, news, clock.instant());
         switch (news) {
             case NodeNews.FenceEnded ended -> crew.fenceEnded(ended.instance(), ended.outcome(), clock.instant());
+            case NodeNews.Requested requested -> RestRelay.take(context, state, requested);
             case NodeNews.StaleEpoch n ->
                 log().warn(
                                 "{}: the agent rejected stale epoch {}; it has accepted epoch {}",

@@ -19,6 +19,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -166,7 +167,8 @@ final class Crew {
                 state.paused(),
                 state.handsOff().isPresent(),
                 state.replacesUntil(),
-                state.rotation().map(PasswordRotation::step));
+                state.rotation().map(PasswordRotation::step),
+                state.settings().declared(NamedSetting.REST_USER).flatMap(_ -> state.schedules()));
     }
 
     /** Returns whether nobody has to be told later. */

@@ -26,6 +26,7 @@ final class Sightings {
             case NodeNews.Progress n -> seen.with(id, node -> node.doing(n.step()));
             case NodeNews.StaleEpoch n -> seen;
             case NodeNews.Rejected n -> seen;
+            case NodeNews.Requested n -> seen;
             case NodeNews.FenceEnded n -> fenceEnded(seen, id, n.outcome(), now);
         };
     }

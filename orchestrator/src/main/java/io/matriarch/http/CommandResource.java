@@ -181,7 +181,7 @@ final class CommandResource {
         return command;
     }
 
-    private static <A, B> B checked(String path, A value, Function<A, B> constructor) {
+    static <A, B> B checked(String path, A value, Function<A, B> constructor) {
         try {
             return constructor.apply(value);
         } catch (IllegalArgumentException invalid) {

@@ -42,7 +42,12 @@ final class DeclaredSecrets {
                 .flatMap(Optional::stream)
                 .limit(1)
                 .map(_ -> "the backup repository");
-        return Stream.concat(roles, backups).toList();
+        var rest = declared
+                .restPassword()
+                .filter(it -> isNew(cluster, SecretNames.REST_API, it))
+                .map(_ -> "the REST API")
+                .stream();
+        return Stream.of(roles, backups, rest).flatMap(names -> names).toList();
     }
 
     /** Whose declared password is another than the one that the cluster was built with, and keeps. */
@@ -99,6 +104,7 @@ final class DeclaredSecrets {
         });
         new SystemPasswords(secrets)
                 .recordDeclared(spec.name(), declared.ownPasswords().keySet());
+        keep(spec.name(), SecretNames.REST_API, declared.restPassword());
         declared.baselines().forEach((database, sql) -> secrets.put(spec.name(), SecretNames.baseline(database), sql));
         var settings = spec.settings()
                 .withRoles(spec.settings().roles().stream()

@@ -100,7 +100,9 @@ record Route(
 
     /** Whether it waits until the clusters are recovered. A cluster that does not recover must not delay a revocation. */
     boolean needsClusters() {
-        return template.startsWith("/v1/clusters") || (acts() && !template.startsWith("/v1/tokens"));
+        return template.startsWith("/v1/clusters")
+                || template.equals("/v1/schedules")
+                || (acts() && !template.startsWith("/v1/tokens"));
     }
 
     /** What the template's variables stand for in {@code path}; empty when the path is another. */

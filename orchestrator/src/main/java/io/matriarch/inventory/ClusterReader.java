@@ -121,16 +121,18 @@ final class ClusterReader {
         }
         var declared = settings.read(primary.get().host());
         return Optional.of(new DeclaredCluster(
-                new ClusterSpec(
-                        cluster,
-                        upstream.map(from -> shared.withInterior(shared.inside().from(from)))
-                                .orElse(shared),
-                        instances),
-                declared.passwords(),
-                ownPasswords.orElseThrow(),
-                declared.backupSecrets(),
-                declared.baselines(),
-                variables));
+                        new ClusterSpec(
+                                cluster,
+                                upstream.map(from -> shared.withInterior(
+                                                shared.inside().from(from)))
+                                        .orElse(shared),
+                                instances),
+                        declared.passwords(),
+                        ownPasswords.orElseThrow(),
+                        declared.backupSecrets(),
+                        declared.baselines(),
+                        variables))
+                .map(read -> new RestLogin(reader).addTo(read, primary.get().host()));
     }
 
     private void refuseSecondSeq(String name, List<Identity> members) {

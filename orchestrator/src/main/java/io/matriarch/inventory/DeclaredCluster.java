@@ -11,6 +11,7 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * @param backupSecrets what opens the repository of backups
  * @param baselines SQL that databases begin with
  * @param variables everything that holds for each instance after inheritance, also what nobody acts on yet
+ * @param restPassword for write requests to the agents' REST port
  */
 public record DeclaredCluster(
         ClusterSpec spec,
@@ -32,7 +34,19 @@ public record DeclaredCluster(
         SortedMap<String, Secret> ownPasswords,
         BackupSecrets backupSecrets,
         SortedMap<DatabaseName, Secret> baselines,
-        SortedMap<InstanceId, SortedMap<String, YamlNode>> variables) {
+        SortedMap<InstanceId, SortedMap<String, YamlNode>> variables,
+        Optional<Secret> restPassword) {
+
+    /** Without credentials for the REST API. */
+    public DeclaredCluster(
+            ClusterSpec spec,
+            SortedMap<RoleName, Secret> passwords,
+            SortedMap<String, Secret> ownPasswords,
+            BackupSecrets backupSecrets,
+            SortedMap<DatabaseName, Secret> baselines,
+            SortedMap<InstanceId, SortedMap<String, YamlNode>> variables) {
+        this(spec, passwords, ownPasswords, backupSecrets, baselines, variables, Optional.empty());
+    }
 
     public DeclaredCluster {
         passwords = Collections.unmodifiableSortedMap(new TreeMap<>(passwords));
@@ -50,6 +64,11 @@ public record DeclaredCluster(
     }
 
     private DeclaredCluster with(ClusterSpec other) {
-        return new DeclaredCluster(other, passwords, ownPasswords, backupSecrets, baselines, variables);
+        return new DeclaredCluster(other, passwords, ownPasswords, backupSecrets, baselines, variables, restPassword);
+    }
+
+    DeclaredCluster withRestPassword(Secret password) {
+        return new DeclaredCluster(
+                spec, passwords, ownPasswords, backupSecrets, baselines, variables, Optional.of(password));
     }
 }

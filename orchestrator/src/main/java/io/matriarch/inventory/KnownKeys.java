@@ -23,8 +23,8 @@ final class KnownKeys {
     private static final TreeSet<String> LATER = new TreeSet<>(
             """
             pg_shard pg_group pg_mode pg_instances pg_rto_plan
-            patroni_enabled patroni_mode patroni_watchdog_mode patroni_log_dir patroni_username
-            patroni_password pg_service_provider
+            patroni_enabled patroni_mode patroni_watchdog_mode patroni_log_dir
+            pg_service_provider
             pg_localhost
             pgbouncer_log_dir
             pgbouncer_ignore_param
@@ -114,6 +114,8 @@ final class KnownKeys {
 
     /** Whether Ansible reads that key too, so that it may hold what only Ansible understands, such as a template. */
     static boolean mayBeForOthers(String key) {
-        return isOfAnotherModule(key) || key.equals(NamedSetting.DATA.key());
+        return isOfAnotherModule(key)
+                || key.equals(NamedSetting.DATA.key())
+                || key.equals(NamedSetting.REST_USER.key());
     }
 }

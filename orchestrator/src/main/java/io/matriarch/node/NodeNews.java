@@ -3,10 +3,13 @@ package io.matriarch.node;
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** What a {@link NodeSupervisor} tells its parent. Facts about the way to the agent and what the agent said; no judgement. */
 public sealed interface NodeNews {
@@ -33,6 +36,13 @@ public sealed interface NodeNews {
 
     /** The agent did not understand a message or refused a work. A refused work is not sent again. */
     record Rejected(InstanceId instance, Optional<OperationId> operation, String reason) implements NodeNews {}
+
+    /**
+     * A client of the agent's REST port asks for something.
+     *
+     * @param toAgent sends to that agent, from any thread
+     */
+    record Requested(InstanceId instance, FromAgent.Requested message, Consumer<ToAgent> toAgent) implements NodeNews {}
 
     /** The one answer to {@link NodeSupervisor.Fence}. */
     record FenceEnded(InstanceId instance, FenceOutcome outcome) implements NodeNews {}

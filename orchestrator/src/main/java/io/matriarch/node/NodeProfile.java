@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Schedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param handsOff whether its agent is to start and reconfigure nothing
  * @param replacesUntil a configuration on the host that was issued up to then may be replaced, even if this journal has not issued it
  * @param rotation of the last password rotation
+ * @param schedules present only where Patroni's clients may schedule operations, and so have to see them
  */
 public record NodeProfile(
         InstanceId instance,
@@ -32,7 +34,34 @@ public record NodeProfile(
         boolean paused,
         boolean handsOff,
         Optional<Instant> replacesUntil,
-        Optional<PasswordRotation.Step> rotation) {
+        Optional<PasswordRotation.Step> rotation,
+        Optional<List<Schedule>> schedules) {
+
+    /** Without scheduled operations. */
+    public NodeProfile(
+            InstanceId instance,
+            NodeAddress address,
+            ClusterSettings settings,
+            List<Member> members,
+            LeaseTimings lease,
+            Optional<SystemIdentifier> former,
+            boolean paused,
+            boolean handsOff,
+            Optional<Instant> replacesUntil,
+            Optional<PasswordRotation.Step> rotation) {
+        this(
+                instance,
+                address,
+                settings,
+                members,
+                lease,
+                former,
+                paused,
+                handsOff,
+                replacesUntil,
+                rotation,
+                Optional.empty());
+    }
 
     /** Of a cluster whose passwords were never rotated. */
     public NodeProfile(

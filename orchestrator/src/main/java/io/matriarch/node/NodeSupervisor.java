@@ -344,6 +344,10 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         switch (message) {
             case FromAgent.Welcome _ -> {}
             case FromAgent.Reported(var report) -> onReport(report);
+            case FromAgent.Requested requested -> {
+                var self = getContext().getSelf();
+                parent.accept(new NodeNews.Requested(instance(), requested, reply -> self.tell(new Relay(reply))));
+            }
             case FromAgent.StaleEpoch(var offered, var accepted) ->
                 parent.accept(new NodeNews.StaleEpoch(instance(), offered, accepted));
             case FromAgent.DriftFound(var question, var drift) ->

@@ -6,13 +6,16 @@ import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.agent.PatroniApi;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.secret.SystemPasswords;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,8 +48,18 @@ final class AgentConfigs {
 
     private AgentConfig declared(NodeProfile profile) {
         var change = new SystemPasswords(secrets).advance(profile);
-        var config = withCurrentPasswords(profile);
+        var config = withRestApi(withCurrentPasswords(profile), profile);
         return change.map(config::with).orElse(config);
+    }
+
+    private AgentConfig withRestApi(AgentConfig config, NodeProfile profile) {
+        return profile.settings()
+                .declared(NamedSetting.REST_USER)
+                .flatMap(user -> secrets.get(profile.instance().cluster(), SecretNames.REST_API)
+                        .map(password -> new PatroniApi(
+                                user, password, profile.schedules().orElse(List.of()))))
+                .map(config::with)
+                .orElse(config);
     }
 
     private AgentConfig withCurrentPasswords(NodeProfile profile) {

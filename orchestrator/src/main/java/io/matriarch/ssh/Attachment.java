@@ -285,6 +285,7 @@ record Attachment(
                 case Inbound.Said(FromAgent.Reported _),
                         Inbound.Said(FromAgent.StaleEpoch _),
                         Inbound.Said(FromAgent.Rejected _),
+                        Inbound.Said(FromAgent.Requested _),
                         Inbound.Said(FromAgent.DriftFound _) -> {}
                 case Inbound.Ended(var why) -> {
                     channel.close();

@@ -139,7 +139,10 @@ public final class ConfigurationGuard {
     }
 
     boolean allows(NodeProfile profile, ToAgent message) {
-        return message instanceof ToAgent.RequestReport || message instanceof ToAgent.FindDrift || !isOutdated(profile);
+        return message instanceof ToAgent.RequestReport
+                || message instanceof ToAgent.FindDrift
+                || message instanceof ToAgent.Replied
+                || !isOutdated(profile);
     }
 
     boolean isOutdated(NodeProfile profile) {

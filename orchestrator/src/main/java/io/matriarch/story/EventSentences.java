@@ -24,6 +24,7 @@ import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRedeclared;
+import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
@@ -43,6 +44,10 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.ScheduleSkipped;
+import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -53,7 +58,6 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PossibleLoss;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,17 +154,17 @@ public final class EventSentences {
                                 e.reason().map(why -> ": " + why).orElse(""));
             case InstanceTaskCompleted e -> completed("task", e);
             case InstanceTaskFailed e -> failed("task", e);
-            case RolloutStarted e -> started(e);
-            case RolloutCompleted e ->
-                "parameter rollout completed; %s"
-                        .formatted(
-                                e.restarted().isEmpty()
-                                        ? "no restart was needed"
-                                        : "restarted: "
-                                                + e.restarted().stream()
-                                                        .map(InstanceId::value)
-                                                        .collect(Collectors.joining(", ")));
-            case RolloutAbandoned e -> "parameter rollout aborted: %s".formatted(e.reason());
+            case RolloutStarted e -> MaintenanceSentences.started(e);
+            case RolloutCompleted e -> MaintenanceSentences.completed(e);
+            case RolloutAbandoned e -> MaintenanceSentences.aborted(e);
+            case ScheduleCreated e ->
+                "%s scheduled for %s (id %s)".formatted(e.what().words(), e.due(), e.schedule());
+            case ScheduleTriggered e -> MaintenanceSentences.triggered(e);
+            case ScheduleCancelled e ->
+                "the scheduled %s is cancelled".formatted(e.what().words());
+            case ScheduleSkipped e ->
+                "the scheduled %s is skipped: %s".formatted(e.what().words(), e.reason());
+            case InstanceReloadOrdered e -> "reloading the configuration of %s".formatted(e.instance());
             case PasswordRotationStarted e ->
                 "rotating the passwords of %s%s"
                         .formatted(
@@ -237,7 +241,13 @@ public final class EventSentences {
             case InstanceTaskStarted e -> List.of();
             case InstanceTaskCompleted e -> List.of();
             case InstanceTaskFailed e -> List.of();
-            case RolloutStarted e -> List.of();
+            case RolloutStarted e ->
+                e.restart().map(MaintenanceSentences::steps).orElse(List.of());
+            case ScheduleCreated _,
+                    ScheduleTriggered _,
+                    ScheduleCancelled _,
+                    ScheduleSkipped _,
+                    InstanceReloadOrdered _ -> List.of();
             case RolloutCompleted e -> List.of();
             case RolloutAbandoned e -> List.of();
             case PasswordRotationStarted e -> List.of();
@@ -306,12 +316,6 @@ public final class EventSentences {
                     .formatted(known, Amounts.bytes(most));
         }
         return most == 0 ? "none" : known;
-    }
-
-    private static String started(RolloutStarted e) {
-        return e.parameters().isEmpty()
-                ? "applying pending parameter changes"
-                : "applying parameter changes to all instances: " + String.join(", ", e.parameters());
     }
 
     private static List<String> details(List<Evidence> evidence, List<CandidateVerdict> candidates) {

@@ -27,6 +27,7 @@ import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRedeclared;
+import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
@@ -46,6 +47,10 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.ScheduleSkipped;
+import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -75,9 +80,13 @@ import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.OwnSettings;
 import io.matriarch.protocol.spec.PatroniTags;
+import io.matriarch.protocol.spec.RestartPlan;
+import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.protocol.spec.ServerVersion;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,6 +197,33 @@ public final class SampleEvents {
                 new InstanceTaskStarted(operation(11), TWO, TaskKind.RESTART, at(30)).because("it waits for that"),
                 new RolloutCompleted(operation(10), List.of(ONE, TWO), at(31)),
                 new RolloutAbandoned(operation(10), "pg-test-2 did not come back", at(31)),
+                new RolloutStarted(
+                        operation(30),
+                        List.of(),
+                        Optional.of(new RestartPlan(
+                                RestartScope.OUTDATED,
+                                List.of(TWO),
+                                Optional.of(ONE),
+                                false,
+                                ServerVersion.parse("17.10"),
+                                List.of())),
+                        at(31)),
+                new RolloutAbandoned(
+                        operation(30), "an operator has stopped it", Optional.of(RestartScope.OUTDATED), at(31)),
+                new ScheduleCreated(
+                        operation(31), new Maintenance.Switchover(Optional.of(ONE), Optional.empty()), at(90), at(31)),
+                new ScheduleTriggered(
+                        operation(31),
+                        new Maintenance.RollingRestart(RestartScope.PENDING),
+                        Optional.of(operation(32)),
+                        at(31)),
+                new ScheduleCancelled(operation(33), Maintenance.Restart.of(TWO, true), at(31)),
+                new ScheduleSkipped(
+                        operation(34),
+                        new Maintenance.Restart(TWO, false, ServerVersion.parse("17.10"), Optional.of(false)),
+                        "it is paused",
+                        at(31)),
+                new InstanceReloadOrdered(TWO, at(31)),
                 new PasswordRotationStarted(
                         operation(20),
                         List.of(new RoleName("postgres"), new RoleName("replicator")),

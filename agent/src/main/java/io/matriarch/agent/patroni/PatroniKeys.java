@@ -54,6 +54,7 @@ public final class PatroniKeys {
         if (isPaused(config)) {
             node.put("pause", true);
         }
+        ScheduleKeys.restart(config).ifPresent(restart -> node.set(ScheduleKeys.RESTART, restart));
         node.set("tags", tags(config));
         return node.toString();
     }
@@ -96,6 +97,7 @@ public final class PatroniKeys {
         var primary = server.role().filter(role -> role == ServerRole.PRIMARY).isPresent();
         server.system().ifPresent(system -> keys.put("initialize", system.value()));
         keys.put("config", settings(config).toString());
+        config.patroni().ifPresent(_ -> keys.put(ScheduleKeys.FAILOVER, ScheduleKeys.failover(config)));
         if (primary) {
             server.position().ifPresent(position -> keys.put("status", status(report, config, position)));
         }

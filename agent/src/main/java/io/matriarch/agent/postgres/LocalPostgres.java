@@ -72,6 +72,7 @@ public final class LocalPostgres implements PostgresServer {
     private final UserSlots slots;
     private final DeclaredParameters parameters;
     private final PendingParameters pending = new PendingParameters();
+    private final InstalledVersion installed;
     private final ExtensionSupply extensions;
     private volatile ServerSettings settings;
     private volatile @Nullable ServerState activity;
@@ -117,6 +118,7 @@ public final class LocalPostgres implements PostgresServer {
         parameters = new DeclaredParameters(
                 home, files, check, new Libraries(working), () -> programs(inspection.version()));
         installation = new Installation(home, account, files, commands, parameters);
+        installed = new InstalledVersion(() -> programs(inspection.version()), commands);
         processes = new Processes(home.data(), waiting);
         log = new ServerLog(home.data(), installation.log());
         slots = new UserSlots(home, files, installation, ticker);
@@ -396,12 +398,12 @@ public final class LocalPostgres implements PostgresServer {
             var report = rejoining.withQuarantine(wal.complete(said, patience));
             wal.saw(report);
             var complete = log.explaining(onItsDisks(slots.complete(report, settings, !handsOff)));
-            return parameters.complete(
+            return installed.addTo(parameters.complete(
                     complete,
                     settings.cluster().majorVersion(),
                     Optional.ofNullable(contents)
                             .map(made -> report.mayBeWritable() ? made : confirmingPasswords(made)),
-                    installation.alterations());
+                    installation.alterations()));
         }
         if (postmaster.running().isEmpty()) {
             return observeEnded(patience);

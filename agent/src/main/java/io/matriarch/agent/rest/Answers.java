@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
+import io.matriarch.agent.patroni.ScheduleKeys;
 import io.matriarch.protocol.agent.PostgresReport.Replay;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
@@ -213,6 +214,7 @@ final class Answers {
         if (PatroniKeys.isPaused(seen.config())) {
             node.put("pause", true);
         }
+        ScheduleKeys.restart(seen.config()).ifPresent(restart -> node.set(ScheduleKeys.RESTART, restart));
         node.put("dcs_last_seen", seen.etcdSeenEpochSeconds());
         node.set("tags", PatroniKeys.tags(seen.config()));
         server.system().ifPresent(system -> node.put("database_system_identifier", system.value()));

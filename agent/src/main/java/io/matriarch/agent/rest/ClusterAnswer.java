@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
+import io.matriarch.agent.patroni.ScheduleKeys;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
@@ -63,6 +64,7 @@ final class ClusterAnswer {
                 .forEach(member -> members.add(node(member)));
         var node = JSON.objectNode();
         node.set("members", members);
+        ScheduleKeys.switchover(seen.config()).ifPresent(next -> node.set("scheduled_switchover", next));
         node.put("scope", seen.config().instance().cluster().value());
         if (PatroniKeys.isPaused(seen.config())) {
             node.put("pause", true);
@@ -84,7 +86,7 @@ final class ClusterAnswer {
         node.put("api_url", PatroniWords.apiUrl(member.address(), config));
         node.put("host", member.address().value());
         node.put("port", config.settings().port());
-        for (var field : List.of("timeline", "pending_restart", "tags")) {
+        for (var field : List.of("timeline", "pending_restart", ScheduleKeys.RESTART, "tags")) {
             var value = said.path(field);
             if (value.isValueNode() || !value.isEmpty()) {
                 node.set(field, value);

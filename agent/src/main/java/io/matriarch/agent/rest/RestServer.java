@@ -18,16 +18,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves answers over HTTP or HTTPS on the node's address, without credentials: nothing here is secret, nothing acts. */
+/** Serves answers over HTTP or HTTPS on the node's address. Reading needs no credentials; other requests go to a {@link WriteApi}. */
 public final class RestServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
     private static final int NO_CONTENT_LENGTH = -1;
-    private static final int BAD_METHOD = 405;
+
     private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
 
     /** The server that {@link RestHandover} has bound for the agent of this process, until that agent has started. */
@@ -42,6 +43,7 @@ public final class RestServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private volatile BiFunction<String, SortedMap<String, String>, Answer> answers = (_, _) -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
+    private volatile Function<WriteApi.Call, Answer> writes = _ -> WriteApi.DISABLED;
 
     private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
@@ -156,6 +158,7 @@ public final class RestServer implements AutoCloseable {
             throws IOException {
         var rest = create(https);
         rest.previous = previous;
+        rest.writes = _ -> WriteApi.STARTING;
         rest.answers = (path, query) -> previous.to(path, query, ticker.nanos()).orElse(NOT_READY);
         return rest;
     }
@@ -190,6 +193,12 @@ public final class RestServer implements AutoCloseable {
                 .orElse(NOT_READY);
     }
 
+    /** Passes write requests to {@code api} from now on, and returns this server. */
+    public RestServer accepting(WriteApi api) {
+        writes = api::answer;
+        return this;
+    }
+
     public int port() {
         return address().getPort();
     }
@@ -199,10 +208,7 @@ public final class RestServer implements AutoCloseable {
             switch (exchange.getRequestMethod()) {
                 case "GET" -> respond(exchange, true);
                 case "HEAD", "OPTIONS" -> respond(exchange, false);
-                default -> {
-                    exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
-                    exchange.sendResponseHeaders(BAD_METHOD, NO_CONTENT_LENGTH);
-                }
+                default -> write(exchange);
             }
         } catch (IOException gone) {
             LOG.debug("a REST client disconnected: {}", gone.getMessage());
@@ -212,6 +218,33 @@ public final class RestServer implements AutoCloseable {
     private void respond(HttpExchange exchange, boolean withBody) throws IOException {
         var uri = exchange.getRequestURI();
         var answer = answers.apply(uri.getPath() == null ? "/" : uri.getPath(), query(uri.getRawQuery()));
+        send(exchange, answer, withBody);
+    }
+
+    private void write(HttpExchange exchange) throws IOException {
+        var headers = exchange.getRequestHeaders();
+        var peer = exchange.getRemoteAddress();
+        var answer = writes.apply(new WriteApi.Call(
+                exchange.getRequestMethod(),
+                String.valueOf(exchange.getRequestURI().getPath()),
+                Optional.ofNullable(headers.getFirst("Authorization")),
+                headers.containsKey("Origin"),
+                // A character for each byte, so that the length can be checked. No valid request has others than ASCII.
+                new String(
+                        exchange.getRequestBody().readNBytes(WriteApi.LARGEST_BODY_BYTES + 1),
+                        StandardCharsets.ISO_8859_1),
+                Optional.of(listener.flatMap(relay -> relay.clientBehind(peer))
+                        .orElse(peer.getAddress())
+                        .getHostAddress())));
+        if (answer.equals(WriteApi.DISABLED)) {
+            exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
+        } else if (answer.status() == WriteApi.UNAUTHORIZED) {
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Matriarch\"");
+        }
+        send(exchange, answer, true);
+    }
+
+    private static void send(HttpExchange exchange, Answer answer, boolean withBody) throws IOException {
         var body = answer.body().getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Content-Type", answer.contentType());
         if (!withBody || body.length == 0) {

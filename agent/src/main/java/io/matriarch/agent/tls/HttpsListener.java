@@ -6,8 +6,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -40,6 +44,7 @@ public final class HttpsListener implements AutoCloseable {
     private volatile Https https;
     private final InetSocketAddress http;
     private final ServerSocket listener;
+    private final Map<SocketAddress, InetAddress> relayed = new ConcurrentHashMap<>();
     private final Semaphore clients = new Semaphore(MOST_CLIENTS);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -82,6 +87,11 @@ public final class HttpsListener implements AutoCloseable {
 
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.getLocalSocketAddress();
+    }
+
+    /** The client whose connection the HTTP server sees as coming from {@code peer}. */
+    public Optional<InetAddress> clientBehind(InetSocketAddress peer) {
+        return Optional.ofNullable(relayed.get(peer));
     }
 
     private void accept() {
@@ -139,9 +149,15 @@ public final class HttpsListener implements AutoCloseable {
         }
         try (var server = new Socket(http.getAddress(), http.getPort())) {
             server.setTcpNoDelay(true);
-            server.getOutputStream().write(first);
-            threads.execute(() -> forwardRequests(client, server));
-            server.getInputStream().transferTo(client.getOutputStream());
+            var local = server.getLocalSocketAddress();
+            relayed.put(local, client.getInetAddress());
+            try {
+                server.getOutputStream().write(first);
+                threads.execute(() -> forwardRequests(client, server));
+                server.getInputStream().transferTo(client.getOutputStream());
+            } finally {
+                relayed.remove(local);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.protocol.spec.ServerVersion;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,8 @@ import java.util.Optional;
  * @param lagBytes how far a replica is behind the leader
  * @param note progress or what is wrong, for people
  * @param advice lasting limits of its host, with their remedy
+ * @param version of the running server
+ * @param installedVersion what it would run after a restart
  */
 public record RowBody(
         String cluster,
@@ -26,7 +29,40 @@ public record RowBody(
         @JsonProperty("lag_bytes") Optional<Long> lagBytes,
         long epoch,
         Optional<String> note,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> advice) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> advice,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> version,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("installed_version")
+        Optional<String> installedVersion) {
+
+    /** Without versions. */
+    public RowBody(
+            String cluster,
+            String instance,
+            String host,
+            int port,
+            String role,
+            String state,
+            Optional<Integer> timeline,
+            Optional<Long> lagBytes,
+            long epoch,
+            Optional<String> note,
+            Optional<List<String>> advice) {
+        this(
+                cluster,
+                instance,
+                host,
+                port,
+                role,
+                state,
+                timeline,
+                lagBytes,
+                epoch,
+                note,
+                advice,
+                Optional.empty(),
+                Optional.empty());
+    }
 
     /** Without advice. */
     public RowBody(
@@ -55,7 +91,9 @@ public record RowBody(
                 row.lagBytes(),
                 row.epoch().value(),
                 row.note(),
-                Optional.of(row.advice()).filter(some -> !some.isEmpty()));
+                Optional.of(row.advice()).filter(some -> !some.isEmpty()),
+                row.version().map(ServerVersion::toString),
+                row.installedVersion().map(ServerVersion::toString));
     }
 
     /** Whether nothing is left to be done for it: a leader runs, a replica streams and has caught up, or is late because it is to be. */

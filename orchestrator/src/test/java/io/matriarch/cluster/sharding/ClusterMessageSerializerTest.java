@@ -19,9 +19,12 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.testing.Scene;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,6 +57,11 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Resume(),
                 new ClusterCommand.Rotate(),
                 new ClusterCommand.Restart(instance(1)),
+                new ClusterCommand.Maintain(
+                        new Maintenance.RollingRestart(RestartScope.OUTDATED), Optional.of(Instant.EPOCH), true),
+                new ClusterCommand.CancelSchedule(new OperationId("op-1")),
+                new ClusterCommand.AbortRestart(),
+                new ClusterCommand.Unsupported("edit-config", "use apply"),
                 new ClusterCommand.Reinit(instance(2)),
                 new ClusterCommand.Backup(BackupType.DIFF),
                 new ClusterCommand.Restore(

@@ -22,6 +22,7 @@ import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRedeclared;
+import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
@@ -41,6 +42,10 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.ScheduleSkipped;
+import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -115,6 +120,11 @@ public final class EventTags {
             case InstanceTaskCompleted e -> TASK;
             case InstanceTaskFailed e -> TASK;
             case RolloutStarted e -> ADMINISTRATION;
+            case ScheduleCreated _,
+                    ScheduleTriggered _,
+                    ScheduleCancelled _,
+                    ScheduleSkipped _,
+                    InstanceReloadOrdered _ -> ADMINISTRATION;
             case RolloutCompleted e -> ADMINISTRATION;
             case RolloutAbandoned e -> ADMINISTRATION;
             case PasswordRotationStarted e -> ADMINISTRATION;

@@ -13,6 +13,9 @@ public final class SecretNames {
     /** The passphrase of its encrypted backups. */
     public static final String BACKUP_CIPHER = "backup/cipher";
 
+    /** The password for write requests to the agents' REST port. */
+    public static final String REST_API = "rest/password";
+
     /** Present where the system passwords were read from a host, and names its instance; no secret. */
     public static final String FROM_HOSTS = "from-hosts";
 

@@ -35,6 +35,7 @@ import java.util.TreeMap;
  * @param issuedAt when the orchestrator issued it, by which a journal that is older than this file is recognized; absent in files of earlier releases
  * @param tls absent where the cluster uses no issued certificates
  * @param passwordChange absent where the system passwords were never rotated
+ * @param patroni absent unless the inventory declares credentials for the REST API
  */
 public record AgentConfig(
         InstanceId instance,
@@ -56,7 +57,54 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> issuedAt,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsConfig> tls,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordChange> passwordChange) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordChange> passwordChange,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PatroniApi> patroni) {
+
+    /** Without credentials for the REST API. */
+    public AgentConfig(
+            InstanceId instance,
+            NodeAddress address,
+            String baseDirectory,
+            Optional<String> binDirectory,
+            List<String> etcdEndpoints,
+            LeaseTimings lease,
+            ClusterSettings settings,
+            List<Member> members,
+            Secret postgresPassword,
+            Secret replicationPassword,
+            SortedMap<RoleName, Secret> rolePasswords,
+            Optional<BackupSecrets> backupSecrets,
+            Optional<SortedMap<DatabaseName, Secret>> baselines,
+            Optional<SystemIdentifier> former,
+            Optional<Boolean> paused,
+            Optional<EtcdAccess> etcdAccess,
+            Optional<Boolean> handsOff,
+            Optional<Instant> issuedAt,
+            Optional<TlsConfig> tls,
+            Optional<PasswordChange> passwordChange) {
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                issuedAt,
+                tls,
+                passwordChange,
+                Optional.empty());
+    }
 
     /** Of a cluster whose passwords were never rotated. */
     public AgentConfig(
@@ -140,7 +188,34 @@ public record AgentConfig(
                 handsOff,
                 Optional.of(time),
                 tls,
-                passwordChange);
+                passwordChange,
+                patroni);
+    }
+
+    /** The same with the write requests of the REST API enabled. */
+    public AgentConfig with(PatroniApi api) {
+        return new AgentConfig(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                issuedAt,
+                tls,
+                passwordChange,
+                Optional.of(api));
     }
 
     /** The same with a certificate. */
@@ -165,7 +240,8 @@ public record AgentConfig(
                 handsOff,
                 issuedAt,
                 Optional.of(other),
-                passwordChange);
+                passwordChange,
+                patroni);
     }
 
     /** Without a certificate. */
@@ -310,7 +386,8 @@ public record AgentConfig(
                 Optional.of(true),
                 issuedAt,
                 tls,
-                passwordChange);
+                passwordChange,
+                patroni);
     }
 
     /** Of a cluster whose backups need no secrets. */
@@ -367,6 +444,7 @@ public record AgentConfig(
                 handsOff,
                 issuedAt,
                 tls,
-                Optional.of(change));
+                Optional.of(change),
+                patroni);
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import java.util.Optional;
 
 /** What the agent says. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -13,6 +14,7 @@ import io.matriarch.protocol.id.OperationId;
     @JsonSubTypes.Type(value = FromAgent.Reported.class, name = "report"),
     @JsonSubTypes.Type(value = FromAgent.StaleEpoch.class, name = "stale-epoch"),
     @JsonSubTypes.Type(value = FromAgent.Rejected.class, name = "rejected"),
+    @JsonSubTypes.Type(value = FromAgent.Requested.class, name = "requested"),
     @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found")
 })
 public sealed interface FromAgent {
@@ -28,6 +30,14 @@ public sealed interface FromAgent {
 
     /** A message was not understood or work was refused, and why. */
     record Rejected(java.util.Optional<OperationId> operation, String reason) implements FromAgent {}
+
+    /**
+     * A client of the REST port asks for something; answered by {@link ToAgent.Replied}. Sent only with a {@link PatroniApi}, which
+     * orchestrators of earlier releases never issue.
+     *
+     * @param client its IP address
+     */
+    record Requested(long number, RestRequest request, Optional<String> client) implements FromAgent {}
 
     /** Answer to {@link ToAgent.FindDrift}. */
     record DriftFound(long question, DriftReport drift) implements FromAgent {}

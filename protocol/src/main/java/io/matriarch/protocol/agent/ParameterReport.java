@@ -2,6 +2,7 @@ package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ServerVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param altered what ALTER SYSTEM has set, in sentences, where there is any
  * @param slots users' replication slots, where there are any
  * @param tls what it has loaded of its TLS configuration, where it has one
+ * @param installed the version that it would run after a restart; absent in reports of earlier releases
  */
 public record ParameterReport(
         Optional<String> declared,
@@ -33,7 +35,23 @@ public record ParameterReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ContentsReport> contents,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsReport> tls) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsReport> tls,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerVersion> installed) {
+
+    /** Without the installed version. */
+    public ParameterReport(
+            Optional<String> declared,
+            SortedMap<String, String> pending,
+            List<String> held,
+            SortedMap<String, String> refused,
+            Optional<Integer> substitute,
+            Optional<List<String>> missing,
+            Optional<ContentsReport> contents,
+            Optional<List<String>> altered,
+            Optional<SlotReport> slots,
+            Optional<TlsReport> tls) {
+        this(declared, pending, held, refused, substitute, missing, contents, altered, slots, tls, Optional.empty());
+    }
 
     /** Of a server without an issued certificate. */
     public ParameterReport(
@@ -94,7 +112,8 @@ public record ParameterReport(
                 contents,
                 altered,
                 Optional.of(others).filter(some -> !some.equals(SlotReport.NONE)),
-                tls);
+                tls,
+                installed);
     }
 
     /** The same with this TLS configuration. */
@@ -109,7 +128,24 @@ public record ParameterReport(
                 contents,
                 altered,
                 slots,
-                Optional.of(loaded).filter(some -> !some.equals(TlsReport.NONE)));
+                Optional.of(loaded).filter(some -> !some.equals(TlsReport.NONE)),
+                installed);
+    }
+
+    /** The same with this installed version. */
+    public ParameterReport with(ServerVersion version) {
+        return new ParameterReport(
+                declared,
+                pending,
+                held,
+                refused,
+                substitute,
+                missing,
+                contents,
+                altered,
+                slots,
+                tls,
+                Optional.of(version));
     }
 
     /** Whether the server has read what {@code settings} declare. */

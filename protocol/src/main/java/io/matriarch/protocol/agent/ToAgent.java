@@ -20,6 +20,8 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.Perform.class, name = "perform"),
     @JsonSubTypes.Type(value = ToAgent.Consider.class, name = "consider"),
     @JsonSubTypes.Type(value = ToAgent.Confirm.class, name = "confirm"),
+    @JsonSubTypes.Type(value = ToAgent.Replied.class, name = "replied"),
+    @JsonSubTypes.Type(value = ToAgent.Reload.class, name = "reload"),
     @JsonSubTypes.Type(value = ToAgent.RequestReport.class, name = "request-report"),
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
@@ -76,6 +78,12 @@ public sealed interface ToAgent {
             by = List.copyOf(by);
         }
     }
+
+    /** Answer to {@link FromAgent.Requested}. */
+    record Replied(long number, RestReply reply) implements ToAgent {}
+
+    /** Write the server's configuration again and reload it. Sent only to an agent that has requested it. */
+    record Reload() implements ToAgent {}
 
     /** Look now and report at once. */
     record RequestReport() implements ToAgent {}

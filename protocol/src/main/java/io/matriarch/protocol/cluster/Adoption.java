@@ -27,6 +27,7 @@ public record Adoption(
                 .adoption(ended(e.replacesUntil().or(state::replacesUntil)))
                 .endChange()
                 .trust()
+                .unscheduleAll()
                 .rollout(rollout -> Rollout.begun(rollout.operation(), e.at()))
                 .rotation(state.rotation().filter(last -> last.running().isEmpty()))
                 .epoch(e.highestEpoch())

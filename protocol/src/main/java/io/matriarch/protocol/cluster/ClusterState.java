@@ -9,10 +9,12 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
  * @param adoption set where the journal was found to be older than the cluster
  * @param imported the last entry of the agents' decision log that is in the journal
  * @param rotation the last change of the system passwords
+ * @param schedules absent if no operation is scheduled
  */
 public record ClusterState(
         ClusterName name,
@@ -59,7 +62,56 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules) {
+
+    /** One without scheduled operations. */
+    public ClusterState(
+            ClusterName name,
+            Lifecycle lifecycle,
+            ClusterSettings settings,
+            SortedMap<InstanceId, InstanceState> instances,
+            Epoch epoch,
+            Optional<Leadership> leader,
+            Optional<LeadershipChange> change,
+            Optional<Suspicion> suspicion,
+            Optional<Standstill> standstill,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<SystemIdentifier> former,
+            Optional<Removal> removal,
+            StandbySet standbys,
+            Optional<Rollout> rollout,
+            Optional<UpstreamSpec> upstream,
+            Optional<Timeline> spentTimeline,
+            Optional<Boolean> handsOff,
+            Optional<Adoption> adoption,
+            Optional<LogPosition> imported,
+            Optional<PasswordRotation> rotation) {
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                spentTimeline,
+                handsOff,
+                adoption,
+                imported,
+                rotation,
+                Optional.empty());
+    }
 
     /** One whose passwords were never rotated. */
     public ClusterState(
@@ -191,6 +243,7 @@ public record ClusterState(
 
     public ClusterState {
         instances = Collections.unmodifiableSortedMap(new TreeMap<>(instances));
+        schedules = schedules.filter(all -> !all.isEmpty()).map(List::copyOf);
     }
 
     /** The state before any event. */
@@ -222,6 +275,11 @@ public record ClusterState(
     /** The instance with that id, when it belongs to the cluster. */
     public Optional<InstanceState> instance(InstanceId id) {
         return Optional.ofNullable(instances.get(id));
+    }
+
+    /** The scheduled operations, the earliest first. */
+    public List<Schedule> scheduled() {
+        return schedules.orElse(List.of());
     }
 
     /** The settings as they are on that instance, which may have some of its own. */

@@ -22,6 +22,7 @@ import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRedeclared;
+import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
@@ -41,6 +42,10 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.ScheduleSkipped;
+import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -54,6 +59,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.Schedule;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -143,8 +149,15 @@ final class Evolution {
             case InstanceTaskCompleted e -> endTask(state, e.instance(), e.operation());
             case InstanceTaskFailed e ->
                 endTask(withFailure(state, e.operation(), e.reason()), e.instance(), e.operation());
-            case RolloutStarted e ->
-                state.but().begin(Rollout.begun(e.operation(), e.at())).build();
+            case RolloutStarted e -> state.but().begin(Rollout.begun(e)).build();
+            case ScheduleCreated e ->
+                state.but()
+                        .schedule(new Schedule(e.schedule(), e.what(), e.due()))
+                        .build();
+            case ScheduleTriggered e -> state.but().unschedule(e.schedule()).build();
+            case ScheduleCancelled e -> state.but().unschedule(e.schedule()).build();
+            case ScheduleSkipped e -> state.but().unschedule(e.schedule()).build();
+            case InstanceReloadOrdered e -> state;
             case RolloutCompleted e -> endRollout(state, e.operation());
             case RolloutAbandoned e -> endRollout(state, e.operation());
             case PasswordRotationStarted e ->
@@ -311,6 +324,7 @@ final class Evolution {
                 .lifecycle(Lifecycle.LEAVING)
                 .endChange()
                 .endRollout()
+                .unscheduleAll()
                 .trust()
                 .removal(new Removal(e.operation(), e.deleteData(), e.at()))
                 .build();

@@ -1,8 +1,11 @@
 package io.matriarch.protocol.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.event.RolloutAbandoned;
+import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.RestartPlan;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;
@@ -13,8 +16,18 @@ import java.util.TreeMap;
  * Parameters that are being brought to all instances, one after the other.
  *
  * @param turns who was taken away for a moment since it began
+ * @param restart present for a rolling restart or a minor upgrade
  */
-public record Rollout(OperationId operation, Instant startedAt, SortedMap<InstanceId, Turn> turns) {
+public record Rollout(
+        OperationId operation,
+        Instant startedAt,
+        SortedMap<InstanceId, Turn> turns,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestartPlan> restart) {
+
+    /** Of changed parameters. */
+    public Rollout(OperationId operation, Instant startedAt, SortedMap<InstanceId, Turn> turns) {
+        this(operation, startedAt, turns, Optional.empty());
+    }
 
     public Rollout {
         turns = Collections.unmodifiableSortedMap(new TreeMap<>(turns));
@@ -35,6 +48,20 @@ public record Rollout(OperationId operation, Instant startedAt, SortedMap<Instan
 
     static Rollout begun(OperationId operation, Instant at) {
         return new Rollout(operation, at, new TreeMap<>());
+    }
+
+    static Rollout begun(RolloutStarted event) {
+        return new Rollout(event.operation(), event.at(), new TreeMap<>(), event.restart());
+    }
+
+    /** Its name in messages. */
+    public String words() {
+        return restart.map(plan -> plan.scope().words()).orElse("parameter rollout");
+    }
+
+    /** The event that ends it early. */
+    public RolloutAbandoned abandoned(String reason, Instant at) {
+        return new RolloutAbandoned(operation, reason, restart.map(RestartPlan::scope), at);
     }
 
     /** When something was begun last. */
@@ -62,6 +89,6 @@ public record Rollout(OperationId operation, Instant startedAt, SortedMap<Instan
     private Rollout with(InstanceId instance, Turn turn) {
         var next = new TreeMap<>(turns);
         next.put(instance, turn);
-        return new Rollout(operation, startedAt, next);
+        return new Rollout(operation, startedAt, next, restart);
     }
 }

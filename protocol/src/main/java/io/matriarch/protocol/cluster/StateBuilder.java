@@ -3,10 +3,15 @@ package io.matriarch.protocol.cluster;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -30,6 +35,7 @@ final class StateBuilder {
     private Optional<Removal> removal;
     private StandbySet standbys;
     private Optional<Rollout> rollout;
+    private final List<Schedule> schedules;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
@@ -53,6 +59,7 @@ final class StateBuilder {
         removal = from.removal();
         standbys = from.standbys();
         rollout = from.rollout();
+        schedules = new ArrayList<>(from.scheduled());
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
@@ -200,6 +207,23 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder schedule(Schedule next) {
+        unschedule(next.id());
+        schedules.add(next);
+        schedules.sort(Comparator.comparing(Schedule::due));
+        return this;
+    }
+
+    StateBuilder unschedule(OperationId id) {
+        schedules.removeIf(schedule -> schedule.id().equals(id));
+        return this;
+    }
+
+    StateBuilder unscheduleAll() {
+        schedules.clear();
+        return this;
+    }
+
     StateBuilder upstream(Optional<UpstreamSpec> next) {
         upstream = next;
         return this;
@@ -247,6 +271,7 @@ final class StateBuilder {
                 handsOff,
                 adoption,
                 imported,
-                rotation);
+                rotation,
+                Optional.of(schedules));
     }
 }

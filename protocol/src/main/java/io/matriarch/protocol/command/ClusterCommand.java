@@ -2,10 +2,13 @@ package io.matriarch.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.Restoration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** What somebody asks of one cluster. */
@@ -23,6 +26,10 @@ public sealed interface ClusterCommand {
             case Pause c -> "pause";
             case Resume c -> "resume";
             case Restart c -> "restart";
+            case Maintain c -> c.what().word();
+            case CancelSchedule c -> "cancel-schedule";
+            case AbortRestart c -> "abort-restart";
+            case Unsupported c -> c.name();
             case Reinit c -> "reinit";
             case Backup c -> "backup";
             case Restore c -> "restore";
@@ -70,6 +77,28 @@ public sealed interface ClusterCommand {
 
     /** Stop PostgreSQL on an instance and start it as what it was. */
     record Restart(InstanceId instance) implements ClusterCommand {}
+
+    /**
+     * Start {@code what} now, or at {@code due}.
+     *
+     * @param dryRun the cluster answers with the events that it would record, and records nothing
+     */
+    record Maintain(Maintenance what, Optional<Instant> due, boolean dryRun) implements ClusterCommand {
+
+        /** At once. */
+        public Maintain(Maintenance what) {
+            this(what, Optional.empty(), false);
+        }
+    }
+
+    /** Cancel a scheduled operation. */
+    record CancelSchedule(OperationId schedule) implements ClusterCommand {}
+
+    /** End a rolling restart or a minor upgrade after its current step. */
+    record AbortRestart() implements ClusterCommand {}
+
+    /** Record the refusal of a request whose sender cannot be answered, such as a key that patronictl has written to etcd. */
+    record Unsupported(String name, String reason) implements ClusterCommand {}
 
     /** Replace a replica's data directory by a fresh copy of the leader's. */
     record Reinit(InstanceId instance) implements ClusterCommand {}

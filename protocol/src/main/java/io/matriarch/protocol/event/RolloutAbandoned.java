@@ -1,7 +1,21 @@
 package io.matriarch.protocol.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.RestartScope;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Nobody else is restarted: PostgreSQL refuses a parameter, or an instance did not come back. */
-public record RolloutAbandoned(OperationId operation, String reason, Instant at) implements ClusterEvent {}
+public record RolloutAbandoned(
+        OperationId operation,
+        String reason,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestartScope> scope,
+        Instant at)
+        implements ClusterEvent {
+
+    /** Of changed parameters. */
+    public RolloutAbandoned(OperationId operation, String reason, Instant at) {
+        this(operation, reason, Optional.empty(), at);
+    }
+}

@@ -116,6 +116,13 @@ public record NamedSetting<T>(
     public static final NamedSetting<Boolean> REST_TLS = declare(
             "patroni_ssl_enabled", "false", "HTTPS on the agent's REST port.", "true or false", NamedSetting::flag);
 
+    public static final NamedSetting<String> REST_USER = declare(
+            "patroni_username",
+            "",
+            "User for write requests to the agent's REST port; `postgres` if only `patroni_password` is set.",
+            "a name without spaces, braces or a colon",
+            matching("[!-9;-z|~]{1,150}"));
+
     public static final NamedSetting<SslMode> UPSTREAM_SSLMODE = declare(
             "pg_upstream_sslmode",
             "prefer",
@@ -132,7 +139,7 @@ public record NamedSetting<T>(
 
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
-        return List.of(TLS, TLS_NAMES, REST_TLS).contains(this);
+        return List.of(TLS, TLS_NAMES, REST_TLS, REST_USER).contains(this);
     }
 
     /** Every one, in the order of the reference. */

@@ -19,6 +19,7 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -63,6 +64,8 @@ class AgentMessagesTest {
                         new ToAgent.Consider(APPEAL),
                         new ToAgent.Confirm(APPEAL.withdraw(), List.of(FIRST)),
                         new ToAgent.RequestReport(),
+                        new ToAgent.Reload(),
+                        new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.FindDrift(7),
                         new ToAgent.Retire(true)),
                 Arrays.stream(ToAgent.Work.values())
@@ -90,6 +93,11 @@ class AgentMessagesTest {
                         List.of(),
                         Optional.empty())),
                 new FromAgent.StaleEpoch(new Epoch(1), new Epoch(2)),
+                new FromAgent.Requested(
+                        3,
+                        new RestRequest.Maintain(Maintenance.Restart.of(FIRST, true), Optional.empty()),
+                        Optional.of("10.0.0.7")),
+                new FromAgent.Requested(4, new RestRequest.Reinitialize(), Optional.empty()),
                 new FromAgent.Rejected(Optional.of(OPERATION), "a primary is never cloned"),
                 new FromAgent.Rejected(Optional.empty(), "not understood"),
                 new FromAgent.DriftFound(

@@ -247,8 +247,13 @@ final class ReplayIsLiveState implements Checker {
                 works.contains(operation)
                         ? Optional.<String>empty()
                         : Optional.of("to perform " + work + " as " + operation);
-            case ToAgent.Hello _, ToAgent.Configure _, ToAgent.RequestReport _, ToAgent.FindDrift _, ToAgent.Retire _ ->
-                Optional.<String>empty();
+            case ToAgent.Hello _,
+                    ToAgent.Configure _,
+                    ToAgent.RequestReport _,
+                    ToAgent.Replied _,
+                    ToAgent.Reload _,
+                    ToAgent.FindDrift _,
+                    ToAgent.Retire _ -> Optional.<String>empty();
             case ToAgent.Consider(var appeal) ->
                 appeal.withdrawn() ? Optional.<String>empty() : objection(told.orchestrator(), appeal);
             case ToAgent.Confirm(var appeal, var _) -> objection(told.orchestrator(), appeal);

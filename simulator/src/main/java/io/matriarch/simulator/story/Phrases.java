@@ -134,6 +134,8 @@ final class Phrases {
             case ToAgent.Hello _,
                     ToAgent.Configure _,
                     ToAgent.RequestReport _,
+                    ToAgent.Replied _,
+                    ToAgent.Reload _,
                     ToAgent.FindDrift _,
                     ToAgent.Consider _,
                     ToAgent.Confirm _ -> Optional.empty();
@@ -163,6 +165,10 @@ final class Phrases {
                     ClusterCommand.RemoveCluster _,
                     ClusterCommand.Switchover _,
                     ClusterCommand.Pause _,
+                    ClusterCommand.CancelSchedule _,
+                    ClusterCommand.AbortRestart _,
+                    ClusterCommand.Unsupported _,
+                    ClusterCommand.Maintain _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.Resume _ -> command.word();
         };

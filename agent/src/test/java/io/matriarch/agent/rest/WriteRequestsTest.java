@@ -1,0 +1,63 @@
+package io.matriarch.agent.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.matriarch.protocol.agent.RestRequest;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.ServerVersion;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WriteRequestsTest {
+
+    private static final InstanceId SELF = InstanceId.parse("pg-test-1");
+
+    private static RestRequest read(String line, String body) throws WriteRequests.Invalid {
+        var words = line.split(" ", -1);
+        return WriteRequests.read(words[0], words[1], body.replace('\'', '"'), SELF);
+    }
+
+    @Test
+    void readsWhatPatronictlSends() throws Exception {
+        assertThat(read("POST /switchover", "{'leader': 'pg-test-1', 'candidate': '', 'scheduled_at': null}"))
+                .isEqualTo(new RestRequest.Maintain(
+                        new Maintenance.Switchover(Optional.of(SELF), Optional.empty()), Optional.empty()));
+        assertThat(
+                        read(
+                                "POST /restart",
+                                "{'restart_pending': true, 'postgres_version': '17.10', 'role': 'master', 'schedule': '2027-01-31T02:00:00+01:00'}"))
+                .isEqualTo(new RestRequest.Maintain(
+                        new Maintenance.Restart(SELF, true, ServerVersion.parse("17.10"), Optional.of(true)),
+                        Optional.of(Instant.parse("2027-01-31T01:00:00Z"))));
+        assertThat(read("PATCH /config", "{'pause': null}")).isEqualTo(new RestRequest.SetPause(false));
+        assertThat(read("DELETE /restart", "")).isEqualTo(new RestRequest.CancelRestart());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            POST /restart      | {'timeout': '10'}                        | timeout is not supported
+            POST /restart      | {'shedule': '2027-01-31T02:00Z'}         | the field 'shedule' is not supported
+            POST /restart      | {'schedule': '2027-01-31T02:00'}         | with a UTC offset
+            POST /restart      | {'schedule': 5}                          | with a UTC offset
+            POST /restart      | {'restart_pending': 'no'}                | true or false
+            POST /restart      | []                                       | a JSON object
+            POST /restart      | {} {                                     | not valid JSON
+            POST /switchover   | {'candidate': 'pg-test-2'}               | must name the current leader
+            POST /failover     | {'candidate': 'db.example'}              | a member's name
+            POST /failover     | {'scheduled_at': '2027-01-31T02:00Z'}    | cannot be scheduled
+            POST /reinitialize | {'from_leader': true}                    | from_leader is not supported
+            PATCH /config      | {'pause': true, 'ttl': 60}               | matriarch apply
+            PUT /config        | {'pause': true}                          | matriarch apply
+            POST /sigterm      | {}                                       | does not support
+            """)
+    void refusesWhatItWouldNotObey(String line, String body, String reason) {
+        assertThatThrownBy(() -> read(line, body))
+                .isInstanceOf(WriteRequests.Invalid.class)
+                .hasMessageContaining(reason);
+    }
+}

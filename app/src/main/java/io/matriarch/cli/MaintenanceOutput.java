@@ -1,0 +1,78 @@
+package io.matriarch.cli;
+
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.EventBody;
+import io.matriarch.http.wire.WireJson;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.id.ClusterName;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Prints the plan or the result of a restart, a minor upgrade or a scheduled operation. With JSON output, progress goes to stderr.
+ *
+ * @param nothingToDo what an answer without events means
+ */
+record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, String nothingToDo) {
+
+    /** For the footer of {@code --help}. */
+    static final String JSON_HELP =
+            "JSON output is {cluster, status, operation, schedule, events}; status is dry-run, nothing-to-do, scheduled, started or completed.";
+
+    Shell progress() {
+        return json ? new Shell(shell.err(), shell.err(), shell.environment(), shell.ticker(), shell.sleeper()) : shell;
+    }
+
+    void plan(AnswerBody answer) {
+        if (json || answer.events().isEmpty()) {
+            print(answer, "dry-run");
+            return;
+        }
+        var printer = new EventPrinter(shell);
+        for (var event : answer.events()) {
+            if (EventBody.read(event).orElse(null) instanceof ScheduleCreated created) {
+                shell.say("dry run: would schedule a %s for %s"
+                        .formatted(created.what().words(), created.due()));
+            } else {
+                printer.print("dry run: ", event);
+            }
+        }
+    }
+
+    /** @param waited whether its operation was followed to a successful end */
+    void result(AnswerBody answer, boolean waited) {
+        if (schedule(answer).isPresent()) {
+            print(answer, "scheduled");
+        } else {
+            print(answer, waited || answer.operation().isEmpty() ? "completed" : "started");
+        }
+    }
+
+    private void print(AnswerBody answer, String status) {
+        if (json) {
+            var node = WireJson.lenient()
+                    .createObjectNode()
+                    .put("cluster", cluster.value())
+                    .put("status", answer.events().isEmpty() ? "nothing-to-do" : status)
+                    .put("operation", answer.operation().orElse(null))
+                    .put(
+                            "schedule",
+                            schedule(answer)
+                                    .filter(_ -> status.equals("scheduled"))
+                                    .orElse(null));
+            node.putArray("events").addAll(answer.events());
+            shell.say(node.toPrettyString());
+        } else if (answer.events().isEmpty()) {
+            shell.say("nothing to do: " + nothingToDo);
+        }
+    }
+
+    private static Optional<String> schedule(AnswerBody answer) {
+        return answer.events().stream()
+                .flatMap(event -> EventBody.read(event).stream())
+                .flatMap(event -> event instanceof ScheduleCreated created
+                        ? Stream.of(created.schedule().value())
+                        : Stream.empty())
+                .findFirst();
+    }
+}

@@ -1,0 +1,67 @@
+package io.matriarch.cli;
+
+import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.MinorUpgradeRequest;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "upgrade",
+        description = "Restart a cluster into the minor version of PostgreSQL that is installed on its hosts.",
+        footer = {
+            "",
+            "Examples:",
+            "  matriarch upgrade pg-test --dry-run",
+            "  matriarch upgrade pg-test",
+            "  matriarch upgrade pg-test --at 2027-01-31T02:00+01:00",
+            "",
+            "Install the new packages on all hosts first. The standbys are restarted one at a time, then the primary after a switchover.",
+            MaintenanceOutput.JSON_HELP
+        })
+final class UpgradeCommand extends OperationCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    private ClusterName cluster;
+
+    @Mixin
+    private final MaintenanceOptions options = new MaintenanceOptions();
+
+    UpgradeCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    ClusterName cluster() {
+        return cluster;
+    }
+
+    @Override
+    boolean previews(ServerClient server) {
+        if (options.isDryRun()) {
+            output().orElseThrow().plan(begin(server));
+        }
+        return options.isDryRun();
+    }
+
+    @Override
+    Optional<MaintenanceOutput> output() {
+        return Optional.of(
+                options.output(shell(), cluster, "every instance runs the version that is installed on its host"));
+    }
+
+    @Override
+    Duration patience() {
+        return RestartCommand.FOR_ALL_INSTANCES;
+    }
+
+    @Override
+    AnswerBody begin(ServerClient server) {
+        var body = new MinorUpgradeRequest(options.at(), Optional.of(options.isDryRun()));
+        return server.post(Paths.cluster(cluster) + "/minor-upgrade", body, AnswerBody.class);
+    }
+}

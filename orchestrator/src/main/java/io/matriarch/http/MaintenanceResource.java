@@ -1,0 +1,121 @@
+package io.matriarch.http;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.http.wire.DueTimes;
+import io.matriarch.http.wire.MinorUpgradeRequest;
+import io.matriarch.http.wire.RestartRequest;
+import io.matriarch.http.wire.ScheduleBody;
+import io.matriarch.http.wire.ScheduledSwitchoverRequest;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.RestartScope;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Rolling restarts, minor upgrades and scheduled operations. */
+final class MaintenanceResource {
+
+    private static final String CLUSTER = "/v1/clusters/{name}";
+
+    private final ClusterGateway gateway;
+    private final InstantSource clock;
+
+    MaintenanceResource(ClusterGateway gateway, InstantSource clock) {
+        this.gateway = gateway;
+        this.clock = clock;
+    }
+
+    List<Route> routes() {
+        var commands = new CommandResource(gateway);
+        var changes = Stream.of(
+                Route.post(CLUSTER + "/restart", commands.carryOut(this::restart)),
+                Route.post(
+                        CLUSTER + "/restart/abort",
+                        commands.carryOut(call -> CommandResource.bare(call, new ClusterCommand.AbortRestart()))),
+                Route.post(CLUSTER + "/minor-upgrade", commands.carryOut(this::upgrade)),
+                Route.post(CLUSTER + "/schedules/switchover", commands.carryOut(this::switchover)),
+                Route.delete(CLUSTER + "/schedules/{id}", commands.carryOut(MaintenanceResource::cancel)));
+        return Stream.concat(
+                        changes.map(route -> route.requiring(ApiRole.OPERATOR)),
+                        Stream.of(
+                                Route.get(CLUSTER + "/schedules", this::ofCluster),
+                                Route.get("/v1/schedules", this::ofAll).checkingScope()))
+                .toList();
+    }
+
+    private ClusterCommand restart(Call call) {
+        var body = Bodies.read(call.allowing(), RestartRequest.class);
+        if (body.instance().isPresent() == body.rolling().orElse(false)) {
+            throw Bodies.invalid("", "expected either an instance or rolling: true");
+        }
+        var pending = body.pending().orElse(false);
+        var what = body.instance()
+                .<Maintenance>map(name ->
+                        Maintenance.Restart.of(CommandResource.checked("/instance", name, InstanceId::parse), pending))
+                .orElseGet(() -> new Maintenance.RollingRestart(pending ? RestartScope.PENDING : RestartScope.ALL));
+        return new ClusterCommand.Maintain(
+                what, body.at().map(this::due), body.dryRun().orElse(false));
+    }
+
+    private ClusterCommand upgrade(Call call) {
+        var body = Bodies.read(call.allowing(), MinorUpgradeRequest.class);
+        return new ClusterCommand.Maintain(
+                new Maintenance.RollingRestart(RestartScope.OUTDATED),
+                body.at().map(this::due),
+                body.dryRun().orElse(false));
+    }
+
+    private ClusterCommand switchover(Call call) {
+        var body = Bodies.read(call.allowing(), ScheduledSwitchoverRequest.class);
+        var candidate = body.candidate().map(name -> CommandResource.checked("/candidate", name, InstanceId::parse));
+        return new ClusterCommand.Maintain(
+                new Maintenance.Switchover(Optional.empty(), candidate),
+                Optional.of(due(body.at())),
+                body.dryRun().orElse(false));
+    }
+
+    private Instant due(String text) {
+        return DueTimes.parse(text, clock.instant()).orElseThrow(() -> Bodies.invalid("/at", DueTimes.RULE));
+    }
+
+    private static ClusterCommand cancel(Call call) {
+        OperationId id;
+        try {
+            id = new OperationId(call.captures().getOrDefault("id", ""));
+        } catch (IllegalArgumentException invalid) {
+            throw new Rejection(Fault.INVALID_NAME, Shown.of(String.valueOf(invalid.getMessage())));
+        }
+        return CommandResource.bare(call, new ClusterCommand.CancelSchedule(id));
+    }
+
+    private CompletionStage<HttpResponse> ofCluster(Call call) {
+        var cluster = call.allowing().cluster();
+        return gateway.view(cluster)
+                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+                .thenApply(view -> Answers.json(200, ScheduleBody.of(view.state())));
+    }
+
+    private CompletionStage<HttpResponse> ofAll(Call call) {
+        var caller = call.allowing().caller();
+        return gateway.all()
+                .thenApply(views -> Answers.json(
+                        200,
+                        views.stream()
+                                .map(ClusterView::state)
+                                .filter(state -> caller.mayAccess(state.name()))
+                                .flatMap(state -> ScheduleBody.of(state).stream())
+                                .sorted(Comparator.comparing(ScheduleBody::due))
+                                .toList()));
+    }
+}
