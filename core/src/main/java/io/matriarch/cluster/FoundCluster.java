@@ -11,6 +11,7 @@ import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.PasswordRotation;
+import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.evidence.Evidence;
@@ -19,6 +20,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,7 +175,7 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
         var tasks = state.instances().values().stream().flatMap(instance -> instance.task().stream());
         return Stream.of(
                         changes.map(LeadershipChange::operation),
-                        tasks.map(InstanceTask::operation),
+                        tasks.map(InstanceTask::operation), state.rollout().filter(rollout -> rollout.restart().isPresent()).map(Rollout::operation).stream(), state.scheduled().stream().map(Schedule::id),
                         state.rotation().flatMap(PasswordRotation::running).stream())
                 .flatMap(operations -> operations)
                 .toList();

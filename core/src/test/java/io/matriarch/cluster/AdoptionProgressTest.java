@@ -28,6 +28,8 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.JournalOutdated;
+import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -37,6 +39,9 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.RestartPlan;
+import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,6 +181,22 @@ final class AdoptionProgressTest {
 
         assertThat(adoption().abandoned()).containsExactly(removal);
         assertThat(state.instance(instance(2)).orElseThrow().task()).isEmpty();
+    }
+
+    @Test
+    void schedulesAndARollingRestartOfTheOldJournalAreDropped() {
+        oldJournal();
+        var restart = new OperationId("restart");
+        var schedule = new OperationId("schedule");
+        var plan = new RestartPlan(RestartScope.ALL, List.of(instance(2)), Optional.empty(), false, Optional.empty(), List.of());
+        state = state.evolve(new RolloutStarted(restart, List.of(), Optional.of(plan), now))
+                .evolve(new ScheduleCreated(schedule, Maintenance.Restart.of(instance(2), false), now, now));
+        secondLeads();
+
+        assertThat(adoption().abandoned()).containsExactly(restart, schedule);
+        assertThat(recorded).noneMatch(InstanceTaskStarted.class::isInstance);
+        assertThat(state.scheduled()).isEmpty();
+        assertThat(state.rollout()).isEmpty();
     }
 
     @Test

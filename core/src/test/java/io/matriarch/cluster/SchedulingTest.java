@@ -59,6 +59,13 @@ class SchedulingTest {
     }
 
     @Test
+    void canBeCancelledWhileHandsAreOff() {
+        scene.commanded(in(HOUR, SWITCHOVER)).commanded(new ClusterCommand.Pause(Optional.of(true)));
+        scene.commanded(new ClusterCommand.CancelSchedule(scene.state().scheduled().getFirst().id()));
+        assertThat(scene.state().scheduled()).isEmpty();
+    }
+
+    @Test
     void isSkippedWhenTheOrchestratorReturnsTooLate() {
         scene.commanded(in(HOUR, SWITCHOVER));
         servers.after(HOUR.plus(Scheduling.GRACE).plusSeconds(1)).scene.react();

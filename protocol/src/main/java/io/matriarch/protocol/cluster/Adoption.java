@@ -21,7 +21,10 @@ public record Adoption(
                 .build();
     }
 
-    /** A rollout starts again, because it restarts only servers that report a pending restart. */
+    /**
+     * A parameter rollout starts again, because it restarts only servers that report a pending restart. A rolling restart may have ended since,
+     * and a schedule may have been cancelled, so both are dropped.
+     */
     static ClusterState onAdopted(ClusterState state, ClusterAdopted e) {
         var next = state.but()
                 .adoption(ended(e.replacesUntil().or(state::replacesUntil)))
@@ -38,7 +41,8 @@ public record Adoption(
                 .upstream(e.upstream())
                 .paused(e.paused())
                 .handsOff(e.handsOff());
-        for (var id : state.instances().keySet()) {
+        if (state.rollout().flatMap(Rollout::restart).isPresent()) { next.endRollout(); }
+for (var id : state.instances().keySet()) {
             var membership =
                     id.equals(e.leader()) || e.replicas().contains(id) ? Membership.JOINED : Membership.EXPECTED;
             next.with(id, instance -> instance.finishTask().become(membership, e.at()));
