@@ -94,6 +94,18 @@ final class OperatedLab implements AutoCloseable {
         succeed("apply", inventory.toString());
     }
 
+    /** New ones only, in the chain INPUT or OUTPUT of that host. */
+    void refuseConnections(LabHost host, String chain, int port, boolean refuse) throws Exception {
+        var inside = List.of(
+                "ip",
+                "netns",
+                "exec",
+                lab.net().prefix() + "-n" + host.instance().seq(),
+                "iptables");
+        var rule = "%s %s -p tcp --syn --dport %d -j REJECT".formatted(refuse ? "--insert" : "--delete", chain, port);
+        assertThat(run(inside, rule.split(" ", -1)).exitCode()).isZero();
+    }
+
     void awaitHealth() throws InterruptedException {
         await("a healthy cluster", lab::isWell);
     }

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Timeout;
 @SuppressWarnings("NullAway.Init") // made before all tests
 final class PatronictlSystemIT {
 
-    private static final Net NET = new Net("mxpc", "10.97.52");
     private static final String PASSWORD = "not in any log";
 
     private OperatedLab ops;
@@ -39,7 +38,7 @@ final class PatronictlSystemIT {
 
     @BeforeAll
     void build() throws Exception {
-        ops = new OperatedLab(NET);
+        ops = new OperatedLab(new Net("mxpc", "10.97.52"));
         cluster = ops.cluster;
     }
 
@@ -155,11 +154,11 @@ final class PatronictlSystemIT {
         assertThat(patronictl("show-config")).doesNotContain("ttl: 77");
 
         var primary = ops.primary();
-        filterRestPort(primary, "--insert");
+        ops.refuseConnections(primary, "INPUT", 8008, true);
         try {
             assertThat(patronictl("switchover", "--force")).contains("falling back to DCS");
         } finally {
-            filterRestPort(primary, "--delete");
+            ops.refuseConnections(primary, "INPUT", 8008, false);
         }
         ops.await("the refusal", () -> ops.events(mark, "command-refused").size() == 2);
         assertThat(ops.events(mark, "command-refused"))
@@ -208,14 +207,6 @@ final class PatronictlSystemIT {
 
         ops.lab.orchestrator().kill();
         assertThat(patronictl("switchover", "--force")).contains("503", "no orchestrator is connected");
-    }
-
-    private void filterRestPort(LabHost host, String action) throws Exception {
-        var inside = List.of(
-                "ip", "netns", "exec", NET.prefix() + "-n" + host.instance().seq(), "iptables");
-        assertThat(ops.run(inside, action, "INPUT", "-p", "tcp", "--dport", "8008", "-j", "REJECT")
-                        .exitCode())
-                .isZero();
     }
 
     private static void hasCaller(JsonNode event) {

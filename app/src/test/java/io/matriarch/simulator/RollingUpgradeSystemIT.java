@@ -165,6 +165,28 @@ final class RollingUpgradeSystemIT {
         ops.succeed("replay", cluster, "--verify");
     }
 
+    @Test
+    @Order(5)
+    void aStandbyThatDoesNotStreamAgainHoldsUpTheRestUntilItIsAborted() throws Exception {
+        var first = ops.standbys().getFirst();
+        var mark = ops.mark();
+        ops.refuseConnections(first, "OUTPUT", 5432, true);
+        ops.succeed("restart", cluster, "--rolling", "--no-wait");
+        ops.await(
+                "the first restart",
+                () -> !ops.events(mark, "instance-task-completed").isEmpty());
+        assertThat(ops.matriarch("upgrade", cluster, "--dry-run").err()).contains("a rolling restart (operation");
+        assertThat(ops.succeed("restart", cluster, "--abort")).contains("rolling restart aborted");
+        ops.refuseConnections(first, "OUTPUT", 5432, false);
+        ops.awaitHealth();
+
+        ops.succeed("upgrade", cluster, "--at", "+1h");
+        ops.succeed("restart", cluster, first.toString(), "--at", "+2h");
+        assertThat(ops.succeed("schedule", "cancel", cluster, "--all"))
+                .containsSubsequence("cancelled the minor upgrade", "cancelled the restart of " + first);
+        assertThat(ops.events(mark, "instance-task-started")).hasSize(1);
+    }
+
     /** One client writes through a standby's port 5433 every 20 ms; its longest pause is printed. */
     private void underLoad(String what, Callable<?> operation) throws Exception {
         ops.awaitHealth();

@@ -175,7 +175,13 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
         var tasks = state.instances().values().stream().flatMap(instance -> instance.task().stream());
         return Stream.of(
                         changes.map(LeadershipChange::operation),
-                        tasks.map(InstanceTask::operation), state.rollout().filter(rollout -> rollout.restart().isPresent()).map(Rollout::operation).stream(), state.scheduled().stream().map(Schedule::id),
+                        tasks.map(InstanceTask::operation),
+                        state
+                                .rollout()
+                                .filter(rollout -> rollout.restart().isPresent())
+                                .map(Rollout::operation)
+                                .stream(),
+                        state.scheduled().stream().map(Schedule::id),
                         state.rotation().flatMap(PasswordRotation::running).stream())
                 .flatMap(operations -> operations)
                 .toList();

@@ -47,7 +47,9 @@ final class Pausing {
         return changes
                         && state.handsOff().isPresent()
                         && !state.isOutdated()
-                        && !(command instanceof ClusterCommand.Resume || command instanceof ClusterCommand.CancelSchedule || command instanceof ClusterCommand.Unsupported)
+                        && !(command instanceof ClusterCommand.Resume
+                                || command instanceof ClusterCommand.CancelSchedule
+                                || command instanceof ClusterCommand.Unsupported)
                 ? new Decision.Refused(
                         new Refusal.NotReady(state.name(), "it is paused with --hands-off; resume it first"))
                 : decision;

@@ -188,7 +188,8 @@ final class AdoptionProgressTest {
         oldJournal();
         var restart = new OperationId("restart");
         var schedule = new OperationId("schedule");
-        var plan = new RestartPlan(RestartScope.ALL, List.of(instance(2)), Optional.empty(), false, Optional.empty(), List.of());
+        var plan = new RestartPlan(
+                RestartScope.ALL, List.of(instance(2)), Optional.empty(), false, Optional.empty(), List.of());
         state = state.evolve(new RolloutStarted(restart, List.of(), Optional.of(plan), now))
                 .evolve(new ScheduleCreated(schedule, Maintenance.Restart.of(instance(2), false), now, now));
         secondLeads();

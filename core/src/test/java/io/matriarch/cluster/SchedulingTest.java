@@ -61,7 +61,8 @@ class SchedulingTest {
     @Test
     void canBeCancelledWhileHandsAreOff() {
         scene.commanded(in(HOUR, SWITCHOVER)).commanded(new ClusterCommand.Pause(Optional.of(true)));
-        scene.commanded(new ClusterCommand.CancelSchedule(scene.state().scheduled().getFirst().id()));
+        scene.commanded(new ClusterCommand.CancelSchedule(
+                scene.state().scheduled().getFirst().id()));
         assertThat(scene.state().scheduled()).isEmpty();
     }
 

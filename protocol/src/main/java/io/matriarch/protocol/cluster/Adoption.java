@@ -41,8 +41,10 @@ public record Adoption(
                 .upstream(e.upstream())
                 .paused(e.paused())
                 .handsOff(e.handsOff());
-        if (state.rollout().flatMap(Rollout::restart).isPresent()) { next.endRollout(); }
-for (var id : state.instances().keySet()) {
+        if (state.rollout().flatMap(Rollout::restart).isPresent()) {
+            next.endRollout();
+        }
+        for (var id : state.instances().keySet()) {
             var membership =
                     id.equals(e.leader()) || e.replicas().contains(id) ? Membership.JOINED : Membership.EXPECTED;
             next.with(id, instance -> instance.finishTask().become(membership, e.at()));
