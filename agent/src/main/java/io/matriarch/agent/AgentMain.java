@@ -131,7 +131,8 @@ public final class AgentMain {
         var admission = new EtcdAdmission(config.etcdAccess().orElse(EtcdAccess.OPEN));
         try (var lease = new EtcdLeaderLease(
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
-                var files = open(config, usual, replaced, lease, waiting)) {
+                var files = open(config, usual, replaced, lease, waiting);
+                var _ = Takeover.ifPlanned(config, usual, files, lease, account, waiting)) {
             giveTo(account, usual.directory());
             var location = DataLocation.choose(
                     usual, config.settings().value(NamedSetting.DATA).map(Path::of), account);

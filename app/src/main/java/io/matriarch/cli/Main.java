@@ -106,6 +106,8 @@ public final class Main implements Runnable {
             new ServerCommand(config -> Server.run(Optional.ofNullable(config), shell.environment(), shell.err())),
             new AgentCommand(),
             new ApplyCommand(shell),
+            new AdoptCommand(shell),
+            new ReleaseCommand(shell),
             new ListCommand(shell),
             new ServicesCommand(shell),
             new SwitchoverCommand(shell),

@@ -17,6 +17,9 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -81,6 +84,12 @@ sealed interface OperationEnd {
             case PasswordRotationAbandoned e -> failed(operation, e.operation(), e.reason());
             case PasswordRotationStarted e -> Optional.empty();
             case PasswordsDistributed e -> Optional.empty();
+            case HandoverStarted e -> Optional.empty();
+            case HandoverProgressed e -> Optional.empty();
+            case HandoverEnded e ->
+                e.failure().isPresent()
+                        ? failed(operation, e.operation(), e.failure().get())
+                        : done(operation, e.operation());
             case ClusterRemoved e -> done(operation, e.operation());
             case ClusterRemovalStarted e ->
                 e.operation().equals(operation)

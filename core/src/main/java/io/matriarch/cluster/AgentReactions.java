@@ -26,6 +26,7 @@ public final class AgentReactions {
         return state.lifecycle() == Lifecycle.MANAGED
                 && state.leader().isPresent()
                 && !state.isOutdated()
+                && state.handover().isEmpty()
                 && state.change()
                         .filter(change -> change instanceof LeadershipChange.Failover failover
                                 && failover.restored().isPresent())

@@ -71,6 +71,9 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
+        if (HandoverCommands.decides(state, command)) {
+            return HandoverCommands.decide(state, command, now, ids);
+        }
         var refusal = AdoptionProgress.refusal(state, command, seen, now);
         if (refusal.isPresent()) {
             return refused(refusal.get());
@@ -98,6 +101,7 @@ public final class ClusterDecider {
             case ClusterCommand.AddInstance c -> add(c.instance());
             case ClusterCommand.RemoveInstance c -> removeInstance(c);
             case ClusterCommand.RemoveCluster c -> removeCluster(c);
+            case ClusterCommand.Adopt _, ClusterCommand.Release _ -> HandoverCommands.decide(state, command, now, ids);
             case ClusterCommand.Switchover c ->
                 state.isStandby()
                         ? switchover(c)

@@ -92,7 +92,7 @@ public final class ClusterActor
     /** Everything has been heard that waited while the event of that number was being written. */
     private record CaughtUp(long sequenceNumber) implements Message {}
 
-    /** etcd has answered the {@link DeciderKey}, which goes on with {@code step}. */
+    /** etcd has answered the {@link DeciderKey}, or the hosts the {@link HandoverDriver}, which goes on with {@code step}. */
     private record EtcdAnswered(Runnable step, long life) implements Message {}
 
     private enum AskJournal implements Message {
@@ -124,6 +124,7 @@ public final class ClusterActor
     private final AttributionAdapter attributions = new AttributionAdapter();
     private long lives;
     private Crew crew;
+    private HandoverDriver handovers;
     private Observations seen;
     private Optional<LeaderWatch.Subscription> watch = Optional.empty();
     private Optional<DeciderKey> deciderKey = Optional.empty();
@@ -149,6 +150,7 @@ public final class ClusterActor
         this.clock = new SteadyClock(surroundings.clock(), surroundings.ticker());
         this.seen = Observations.none(clock.instant());
         this.crew = crew();
+        this.handovers = handovers();
     }
 
     /** The behavior of the cluster {@code name}, with its events under {@code persistenceId}. */
@@ -250,6 +252,7 @@ public final class ClusterActor
         seen = Observations.none(clock.instant());
         caughtUpTo = lastSequenceNumber(context);
         crew = crew();
+        handovers = handovers();
         askedAt = java.time.Instant.MIN;
         calendarAt = clock.instant();
         tick(TICK_EVERY);
@@ -261,6 +264,12 @@ public final class ClusterActor
         var self = context.getSelf();
         var life = lives;
         return new Crew(context, surroundings, news -> self.tell(new Heard(news, life)));
+    }
+
+    private HandoverDriver handovers() {
+        var self = context.getSelf();
+        var life = lives;
+        return new HandoverDriver(surroundings.handovers(), step -> self.tell(new EtcdAnswered(step, life)));
     }
 
     private void tick(Duration every) {
@@ -445,7 +454,10 @@ public final class ClusterActor
             direct(state);
             return Effect().noReply();
         }
-        var reaction = ClusterReactions.react(state, seen, clock.instant(), surroundings.ids());
+        var now = clock.instant();
+        var reaction = handovers
+                .react(state, seen, now)
+                .orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));
             direct(state);

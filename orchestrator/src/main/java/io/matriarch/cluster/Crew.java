@@ -13,6 +13,7 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -126,6 +127,9 @@ final class Crew {
         for (var id : new ArrayList<>(supervisors.keySet())) {
             if (state.instance(id).isEmpty() || state.lifecycle() == Lifecycle.REMOVED) {
                 dismiss(id);
+            } else if (!Handover.supervises(state, id)) {
+                tell(id, new NodeSupervisor.Stop(false));
+                forget(id);
             }
         }
     }
@@ -142,6 +146,9 @@ final class Crew {
 
     private void deploy(ClusterState state, List<Member> members, InstanceState instance) {
         var id = instance.id();
+        if (!Handover.supervises(state, id)) {
+            return;
+        }
         var profile = profile(state, members, instance);
         if (!supervisors.containsKey(id)) {
             enlist(profile);
@@ -165,7 +172,7 @@ final class Crew {
                 Timings.of(state.settings()).lease(),
                 state.former(),
                 state.paused(),
-                state.handsOff().isPresent(),
+                Handover.keepsHandsOff(state, instance.id()),
                 state.replacesUntil(),
                 state.rotation().map(PasswordRotation::step),
                 state.settings().declared(NamedSetting.REST_USER).flatMap(_ -> state.schedules()));
@@ -202,7 +209,7 @@ final class Crew {
         if (state.isOutdated()) {
             assignments.remove(id);
         }
-        if (wanted.isEmpty() || fencing.contains(id)) {
+        if (wanted.isEmpty() || fencing.contains(id) || !Handover.supervises(state, id)) {
             return true;
         }
         var before = Optional.ofNullable(assignments.get(id));

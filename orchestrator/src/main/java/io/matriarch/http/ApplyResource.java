@@ -105,7 +105,7 @@ final class ApplyResource {
         return !body.dryRun() && body.changes();
     }
 
-    private static Inventory read(ApplyRequest request) {
+    static Inventory read(ApplyRequest request) {
         return switch (InventoryParser.parse(
                 Shown.of(request.file()),
                 request.text(),
@@ -208,7 +208,7 @@ final class ApplyResource {
         return owners;
     }
 
-    private static Rejection refused(List<InventoryError> errors) {
+    static Rejection refused(List<InventoryError> errors) {
         return new Rejection(
                 Fault.INVALID_INVENTORY,
                 errors.size() == 1

@@ -66,6 +66,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new ClusterResource(ports.gateway()).routes());
         routes.addAll(
                 new ApplyResource(ports.gateway(), ports.secrets(), journal, ports.etcd(), ports.clock()).routes());
+        routes.addAll(new HandoverResource(ports, journal).routes());
         routes.addAll(new CommandResource(ports.gateway()).routes());
         routes.addAll(new MaintenanceResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());

@@ -1,6 +1,7 @@
 package io.matriarch.http;
 
 import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.IdempotencyKeys;
@@ -25,7 +26,23 @@ public record HttpPorts(
         InstantSource clock,
         IdempotencyKeys keys,
         AccessPorts access,
-        ApiTls tls) {
+        ApiTls tls,
+        HandoverPlanner handovers) {
+
+    /** Without adoption and release. */
+    public HttpPorts(
+            ClusterGateway gateway,
+            EventLog log,
+            EventFeed feed,
+            SecretStore secrets,
+            EtcdChoice etcd,
+            BooleanSupplier ready,
+            InstantSource clock,
+            IdempotencyKeys keys,
+            AccessPorts access,
+            ApiTls tls) {
+        this(gateway, log, feed, secrets, etcd, ready, clock, keys, access, tls, HandoverPlanner.NONE);
+    }
 
     /** With named tokens in memory, no audit log and no CA. */
     public HttpPorts(

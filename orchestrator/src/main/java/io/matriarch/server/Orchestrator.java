@@ -11,6 +11,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.cluster.sharding.ShardedClusters;
+import io.matriarch.handover.HandoverSteps;
+import io.matriarch.handover.SurveyingPlanner;
 import io.matriarch.http.AccessPorts;
 import io.matriarch.http.ApiTls;
 import io.matriarch.http.HttpApi;
@@ -34,6 +36,7 @@ import io.matriarch.signpost.OrchestratorTargets;
 import io.matriarch.signpost.SignpostKeeper;
 import io.matriarch.ssh.ConfigurationGuard;
 import io.matriarch.ssh.SshConnector;
+import io.matriarch.ssh.SshHandoverHosts;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsEndpoint;
 import java.net.InetSocketAddress;
@@ -114,6 +117,7 @@ public final class Orchestrator implements AutoCloseable {
         var system = startAkka(settings, encryption, clustering, peerTls);
         keep(SharedKeyAgreement.begin(encryption, system, Pause.real()));
         var chance = RandomGenerator.of("L64X128MixRandom");
+        var hosts = new SshHandoverHosts(connector, settings.installation());
         var surroundings = new Surroundings(
                 connector,
                 leaders,
@@ -122,7 +126,8 @@ public final class Orchestrator implements AutoCloseable {
                 Ticker.system(),
                 new RandomIds(),
                 instance -> chance,
-                Optional.of(leaders::caller));
+                Optional.of(leaders::caller),
+                new HandoverSteps(hosts, leaders::caller, secrets, blocking));
         var clusters = ShardedClusters.start(system, surroundings, eventLog::clusters, blocking);
         var http = await(
                 HttpApi.start(
@@ -140,7 +145,12 @@ public final class Orchestrator implements AutoCloseable {
                                 new KeyedFingerprints(
                                         new JdbcIdempotencyKeys(journal.dataSource()), secrets, SecureChance.system()),
                                 AccessPorts.in(journal.dataSource()),
-                                apiTls(settings, authority))),
+                                apiTls(settings, authority),
+                                new SurveyingPlanner(
+                                        hosts,
+                                        leaders::caller,
+                                        settings.installation().etcd(),
+                                        blocking))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));

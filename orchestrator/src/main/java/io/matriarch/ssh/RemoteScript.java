@@ -14,6 +14,7 @@ enum RemoteScript {
     RUNTIME("runtime.sh"),
     START("launch.sh", "start.sh"),
     SERVICE("launch.sh", "service.sh"),
+    HANDOVER("handover.sh"),
     END_AGENT("end-agent.sh"),
     FENCE("fence.sh");
 

@@ -19,6 +19,9 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -189,6 +192,9 @@ public final class EventSentences {
                         : "with no orchestrator, the agent of %s decided the next %s"
                                 .formatted(e.decider(), e.events() == 1 ? "event" : e.events() + " events");
             case CommandRefused e -> "%s refused (%s): %s".formatted(e.command(), e.code(), e.reason());
+            case HandoverStarted e -> HandoverSentences.of(e);
+            case HandoverProgressed e -> HandoverSentences.of(e);
+            case HandoverEnded e -> HandoverSentences.of(e);
             case ClusterRemovalStarted e -> "removing the cluster; its data %s".formatted(fate(e.deleteData()));
             case ClusterRemoved e -> "cluster removed; its data %s".formatted(fate(e.dataDeleted()));
             case JournalOutdated e ->
@@ -259,6 +265,9 @@ public final class EventSentences {
             case ClusterResumed e -> List.of();
             case AgentDecisionsImported e -> List.of();
             case CommandRefused e -> List.of();
+            case HandoverStarted e -> List.of();
+            case HandoverProgressed e -> List.of();
+            case HandoverEnded e -> List.of();
             case ClusterRemovalStarted e -> List.of();
             case ClusterRemoved e -> List.of();
             case JournalOutdated e -> details(e.evidence(), List.of());

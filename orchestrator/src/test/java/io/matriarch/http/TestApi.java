@@ -98,7 +98,8 @@ public final class TestApi implements AutoCloseable {
                                 clock,
                                 keys,
                                 new AccessPorts(tokens, AuditLog.EMPTY),
-                                new ApiTls(Optional.of(CA), Optional.empty())))
+                                new ApiTls(Optional.of(CA), Optional.empty()),
+                                new FakePlanner()))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }

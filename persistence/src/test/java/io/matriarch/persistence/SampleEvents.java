@@ -22,6 +22,11 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -243,6 +248,15 @@ public final class SampleEvents {
                         List.of(new Evidence.ConfigurationFound(ONE, at(30), List.of("paused"), at(31))), at(31)),
                 adoption(),
                 new AgentDecisionsImported(ONE, new LogPosition(17, 3), 4, at(32), at(31)),
+                new HandoverStarted(operation(21), HandoverKind.FROM_PATRONI, HandoverStep.INSTALL, at(31)),
+                new HandoverProgressed(
+                        operation(21),
+                        HandoverStep.MOVE_STANDBY,
+                        Optional.of(TWO),
+                        Optional.of("not streaming"),
+                        at(31)),
+                new HandoverEnded(
+                        operation(21), HandoverKind.FROM_PATRONI, Optional.of("superseded by a release"), at(31)),
                 new ClusterRemovalStarted(operation(7), false, at(31)),
                 new ClusterRemoved(operation(7), false, at(32)));
     }

@@ -116,17 +116,60 @@ public record AccessRules(
                 .filter(this::isOfStandbys)
                 .forEach(line -> rules.addAll(rules(line)));
         rules.add(rule("host", "replication,all", replicator.value(), "all", "reject"));
-        declared.rules().stream().filter(this::holds).forEach(one -> {
-            // A backslash at its end would continue the comment on the line of the first rule.
-            rules.add("# " + (one.title().isEmpty() ? "Declared." : one.title().replaceFirst("\\\\+$", "")));
-            one.lines().forEach(line -> rules.addAll(rules(line)));
-        });
+        rules.addAll(declaredRules());
         rules.add("# Everybody else, with a password.");
         rules.add(rule("local", "all", "all", "", "scram-sha-256"));
         // Balancers and poolers come in place of their clients.
         var networks = declared.exhaustive() ? memberNetworks() : withPassword(members);
         networks.forEach(network -> rules.add(rule("host", "all", "all", network, "scram-sha-256")));
         return String.join("\n", rules) + "\n";
+    }
+
+    /**
+     * The same for an adopted server. Its own rules stay, unless exhaustive ones are declared, and no client is let in or kept out besides.
+     *
+     * @param pools whether poolers come in place of clients
+     */
+    String hostBased(String inherited, boolean pools) {
+        var theirs = declaredRules();
+        if (!declared.exhaustive()) {
+            theirs.add("# As they were when the cluster was adopted.");
+            theirs.addAll(inherited.lines().toList());
+        }
+        var rules = new ArrayList<String>();
+        rules.add("# Written by Matriarch; changes made here are lost.");
+        if (!trustsLocalSuperuser(theirs)) {
+            rules.add("# The agent.");
+            rules.add(rule("local", "all", Configuration.SUPERUSER, "", "peer map=" + MAP));
+        }
+        rules.add("# The members: to stream, to clone and to rewind.");
+        memberNetworks().forEach(network -> rules.addAll(ofMember(network)));
+        rules.addAll(theirs);
+        if (pools) {
+            rules.add("# PgBouncer.");
+            memberNetworks().forEach(network -> rules.add(rule("host", "all", "all", network, "md5")));
+        }
+        return String.join("\n", rules) + "\n";
+    }
+
+    /** Then the agent needs no rule, and one for it would keep out other OS users who connect as the superuser. */
+    private static boolean trustsLocalSuperuser(List<String> rules) {
+        return rules.stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("local") && !line.matches("local\\s+replication\\s.*"))
+                .findFirst()
+                .filter(line -> line.matches("local\\s+all\\s+(all|postgres)\\s+trust\\b.*"))
+                .isPresent();
+    }
+
+    private List<String> declaredRules() {
+        var rules = new ArrayList<String>();
+        declared.rules().stream().filter(this::holds).forEach(one -> {
+            // A backslash at its end would continue the comment on the line of the first rule.
+            rules.add("# " + (one.title().isEmpty() ? "Declared." : one.title().replaceFirst("\\\\+$", "")));
+            one.lines().forEach(line -> rules.addAll(rules(line)));
+        });
+        return rules;
     }
 
     /** A declared rule for a wider network must not let a member in without TLS. */

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * @param delay by how much a standby applies later what is committed; empty where it does so at once
  * @param certificate with which clients can encrypt, once there is one
  * @param restoreCommand by which WAL is fetched from the archive; empty where the cluster has no backups
+ * @param inherited the parameters that an adopted server had; they take the place of ours, except where failover depends on ours
  */
 record Configuration(
         ServerSettings settings,
@@ -47,7 +48,32 @@ record Configuration(
         Optional<String> archiveCommand,
         Optional<Duration> delay,
         Optional<Certificate.Pair> certificate,
-        Optional<String> restoreCommand) {
+        Optional<String> restoreCommand,
+        Optional<SortedMap<String, String>> inherited) {
+
+    /** Of a cluster that Matriarch has built. */
+    Configuration(
+            ServerSettings settings,
+            Parameters parameters,
+            Path sockets,
+            Path passwordFile,
+            String waitsFor,
+            Optional<String> archiveCommand,
+            Optional<Duration> delay,
+            Optional<Certificate.Pair> certificate,
+            Optional<String> restoreCommand) {
+        this(
+                settings,
+                parameters,
+                sockets,
+                passwordFile,
+                waitsFor,
+                archiveCommand,
+                delay,
+                certificate,
+                restoreCommand,
+                Optional.empty());
+    }
 
     /** One that fetches nothing from an archive. */
     Configuration(
@@ -106,6 +132,10 @@ record Configuration(
     private static final List<String> DURABLE = List.of("on", "remote_apply", "true", "yes", "1");
 
     private static final int LEAST_SLOTS = 16;
+
+    /** Of our defaults, those that an adopted server gets unless it has set them: they shorten a failover, and clients notice none. */
+    private static final List<String> FOR_FAILOVER =
+            List.of("wal_receiver_status_interval", "wal_retrieve_retry_interval");
 
     /** Declared parameters that are not taken over, because they are fixed or no names of settings. */
     List<String> ignoredParameters() {
@@ -166,6 +196,13 @@ record Configuration(
                 .findFirst();
     }
 
+    /** The line that {@link #upstreamIn} reads. */
+    static String mark(Upstream upstream) {
+        return UPSTREAM_MARK + upstream.instance() + " " + upstream.address() + " " + upstream.port()
+                + upstream.epoch().map(epoch -> " " + epoch).orElse("")
+                + (upstream.onlyAsPrimary() ? AS_PRIMARY : "");
+    }
+
     private static Stream<Upstream> upstream(String mark) {
         var words = mark.split(" ", -1);
         return words.length == 3 || words.length == 4
@@ -223,9 +260,7 @@ record Configuration(
         var lines = new ArrayList<String>();
         lines.add("# Written by Matriarch before every start; changes made here are lost.");
         if (role instanceof StartAs.Standby(var upstream, var _)) {
-            lines.add(UPSTREAM_MARK + upstream.instance() + " " + upstream.address() + " " + upstream.port()
-                    + upstream.epoch().map(epoch -> " " + epoch).orElse("")
-                    + (upstream.onlyAsPrimary() ? AS_PRIMARY : ""));
+            lines.add(mark(upstream));
         }
         lines.add("# Declare pg_parameters in the inventory, or use ALTER SYSTEM for what is not decided here.");
         var values = new TreeMap<String, String>(defaults());
@@ -234,6 +269,10 @@ record Configuration(
         values.putAll(decided());
         // A rollout waits until the mark is the declared one.
         values.put(MARK, parameters.mark() + (tls().isChanging(role) ? " pending" : ""));
+        if (role instanceof StartAs.StandbyOfNobody) {
+            // An inherited one would go on fetching the old primary's WAL.
+            values.remove("restore_command");
+        }
         values.putAll(recovery(role));
         if (!waitsFor.equals(NOBODY)
                 && !DURABLE.contains(
@@ -287,6 +326,11 @@ record Configuration(
         values.put("lc_messages", "C");
         values.put("default_text_search_config", "pg_catalog.english");
         values.putAll(parameters.usual());
+        inherited.ifPresent(before -> {
+            values.keySet().retainAll(FOR_FAILOVER);
+            values.putAll(before);
+            values.putAll(tls().defaults());
+        });
         return values;
     }
 
@@ -324,12 +368,26 @@ record Configuration(
         // The agent, not the postmaster, decides what follows a crash: a standby may be the faster answer.
         values.put("restart_after_crash", "off");
         values.put("recovery_target_timeline", "latest");
+        inherited.ifPresent(before -> keep(before, values));
         // On standbys too, which archive nothing: the mode cannot be changed when one is promoted.
         archiveCommand.ifPresent(command -> {
             values.put("archive_mode", "on");
             values.put("archive_command", command);
         });
         return values;
+    }
+
+    /** An adopted server keeps what only a restart would change, and how it stores passwords. */
+    private void keep(SortedMap<String, String> before, Map<String, String> decided) {
+        decided.keySet().removeAll(List.of("wal_level", "wal_log_hints", "password_encryption"));
+        // A clone has inherited none of these three.
+        if (before.containsKey("unix_socket_directories")) {
+            decided.keySet().removeAll(List.of("cluster_name", "unix_socket_directories"));
+            var around = settings.cluster().around();
+            if (around.listen().isEmpty() && !around.answersThereItself()) {
+                decided.remove("listen_addresses");
+            }
+        }
     }
 
     private Map<String, String> recovery(StartAs role) {
@@ -388,7 +446,11 @@ record Configuration(
         values.add("application_name=" + Quoting.connectionValue(name));
         values.add("connect_timeout=3 keepalives=1 keepalives_idle=3 keepalives_interval=2 keepalives_count=3");
         values.add("tcp_user_timeout=8000 gssencmode=disable");
-        values.add(tls().conninfo(upstream));
+        // An adopted cluster may have certificates of its own.
+        values.add(
+                inherited.isPresent() && settings.tls().isEmpty() && settings.isMember(upstream)
+                        ? "sslmode=prefer"
+                        : tls().conninfo(upstream));
         return String.join(" ", values);
     }
 

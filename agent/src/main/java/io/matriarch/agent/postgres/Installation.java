@@ -72,7 +72,8 @@ final class Installation {
                 settings.cluster().around().backups().map(_ -> backrest.archiveCommand(settings)),
                 settings.delay().filter(_ -> delays),
                 certificate.files(),
-                settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)));
+                settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)),
+                InheritedConfiguration.of(home).map(InheritedConfiguration::parameters));
     }
 
     /**
@@ -156,10 +157,13 @@ final class Installation {
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
         files.configure(home.data().resolve("postgresql.conf"), configuration.render(role));
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
-        files.configure(access(), rules.hostBased());
+        files.configure(access(), hostBased(rules, settings));
         files.configure(
                 home.data().resolve("pg_ident.conf"),
-                rules.identities(OsAccount.ofThisProcess().name()));
+                rules.identities(OsAccount.ofThisProcess().name())
+                        + InheritedConfiguration.of(home)
+                                .map(InheritedConfiguration::identities)
+                                .orElse(""));
         configuration.tls().deleteUnusedKey();
         altered.clean();
         signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.StandbyOfNobody);
@@ -194,13 +198,20 @@ final class Installation {
         }
     }
 
+    private String hostBased(AccessRules rules, ServerSettings settings) throws IOException {
+        var pools = settings.cluster().around().pooler().isPresent();
+        return InheritedConfiguration.of(home)
+                .map(inherited -> rules.hostBased(inherited.hostBased(), pools))
+                .orElseGet(rules::hostBased);
+    }
+
     private Path access() {
         return home.data().resolve("pg_hba.conf");
     }
 
     /** Writes who may connect, for what the server is now; returns whether that is something else than before. */
     boolean refreshAccess(ServerSettings settings) throws IOException {
-        var wanted = AccessRules.of(settings, account.name(), !isStandby()).hostBased();
+        var wanted = hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings);
         var changes = !Files.readString(access()).equals(wanted);
         if (changes) {
             files.write(access(), wanted);
@@ -211,7 +222,7 @@ final class Installation {
     /** Writes only what the cluster itself needs: with a rule that it does not understand no server starts. */
     void discardDeclaredAccess(ServerSettings settings) throws IOException {
         var rules = AccessRules.of(settings, account.name(), !isStandby());
-        files.write(access(), rules.withoutDeclared().hostBased());
+        files.write(access(), hostBased(rules.withoutDeclared(), settings));
     }
 
     /** Of a dead postmaster; one whose process id is in use again would keep the next from starting. The directory is ours. */

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 
 /**
  * The clusters as sharded entities. An entity once started is remembered for ever, so nobody is sent there by a name that no
- * journal knows: only {@link ClusterCommand.Apply} makes a new one.
+ * journal knows: only {@link ClusterCommand.Apply} and {@link ClusterCommand.Adopt} make a new one.
  */
 public final class ShardedClusters implements ClusterGateway {
 
@@ -87,7 +87,7 @@ public final class ShardedClusters implements ClusterGateway {
     }
 
     private CompletionStage<CommandAnswer> execute(ClusterName cluster, EntityRequests.Order order) {
-        if (order.command() instanceof ClusterCommand.Apply) {
+        if (order.command() instanceof ClusterCommand.Apply || order.command() instanceof ClusterCommand.Adopt) {
             return ask(cluster, order);
         }
         return known().thenCompose(names -> names.contains(cluster)

@@ -1,5 +1,6 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Removal;
@@ -10,7 +11,7 @@ import java.util.Optional;
 /**
  * Something that was begun and will end.
  *
- * @param kind bootstrap, revocation, failover, switchover, restart, reinit, backup-full, backup-diff, backup-incr, restore, remove, remove-with-data, remove-cluster
+ * @param kind bootstrap, revocation, failover, switchover, restart, reinit, backup-full, backup-diff, backup-incr, restore, remove, remove-with-data, remove-cluster, adoption, release
  * @param instance who shall lead, from whom standbys are taken away, or who is worked on
  */
 public record OperationBody(String id, String kind, Optional<String> instance, Instant startedAt) {
@@ -29,6 +30,11 @@ public record OperationBody(String id, String kind, Optional<String> instance, I
     static OperationBody of(InstanceId instance, InstanceTask task) {
         return new OperationBody(
                 task.operation().value(), Words.kebab(task.kind()), Optional.of(instance.value()), task.startedAt());
+    }
+
+    static OperationBody of(Handover handover) {
+        return new OperationBody(
+                handover.operation().value(), handover.kind().word(), Optional.empty(), handover.startedAt());
     }
 
     static OperationBody of(Removal removal) {

@@ -17,6 +17,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
@@ -51,6 +53,14 @@ class ClusterMessageSerializerTest {
                         new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.OFFLINE)),
                 new ClusterCommand.RemoveInstance(instance(2), true),
                 new ClusterCommand.RemoveCluster(false),
+                new ClusterCommand.Release(true),
+                new ClusterCommand.Adopt(
+                        new ClusterSpec(
+                                instance(1).cluster(),
+                                ClusterSettings.defaults(),
+                                List.of(new InstanceSpec(
+                                        instance(1), new NodeAddress("10.10.10.11"), DeclaredRole.PRIMARY))),
+                        true),
                 new ClusterCommand.Switchover(Optional.of(instance(2))),
                 new ClusterCommand.Failover(Optional.empty(), true),
                 new ClusterCommand.Pause(),

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  * @param imported the last entry of the agents' decision log that is in the journal
  * @param rotation the last change of the system passwords
  * @param schedules absent if no operation is scheduled
+ * @param handover the adoption or release in progress
  */
 public record ClusterState(
         ClusterName name,
@@ -63,7 +64,8 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover) {
 
     /** One without scheduled operations. */
     public ClusterState(
@@ -110,6 +112,7 @@ public record ClusterState(
                 adoption,
                 imported,
                 rotation,
+                Optional.empty(),
                 Optional.empty());
     }
 

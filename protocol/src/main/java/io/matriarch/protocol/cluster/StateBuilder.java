@@ -39,6 +39,7 @@ final class StateBuilder {
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
+    private Optional<Handover> handover;
     private Optional<LogPosition> imported;
     private Optional<PasswordRotation> rotation;
 
@@ -63,6 +64,7 @@ final class StateBuilder {
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
+        handover = from.handover();
         imported = from.imported();
         rotation = from.rotation();
     }
@@ -239,6 +241,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder handover(Optional<Handover> next) {
+        handover = next;
+        return this;
+    }
+
     StateBuilder imported(LogPosition next) {
         imported = Optional.of(next);
         return this;
@@ -272,6 +279,7 @@ final class StateBuilder {
                 adoption,
                 imported,
                 rotation,
-                Optional.of(schedules));
+                Optional.of(schedules),
+                handover);
     }
 }

@@ -21,6 +21,8 @@ public sealed interface ClusterCommand {
             case AddInstance c -> "add-instance";
             case RemoveInstance c -> "remove-instance";
             case RemoveCluster c -> "remove";
+            case Adopt c -> "adopt";
+            case Release c -> "release";
             case Switchover c -> "switchover";
             case Failover c -> "failover";
             case Pause c -> "pause";
@@ -51,6 +53,12 @@ public sealed interface ClusterCommand {
 
     /** Stop all instances and let the cluster go; its data stays unless {@code deleteData}. */
     record RemoveCluster(boolean deleteData) implements ClusterCommand {}
+
+    /** Take over the running servers of {@code spec} in place. */
+    record Adopt(ClusterSpec spec, boolean fromPatroni) implements ClusterCommand {}
+
+    /** Stop managing the cluster, and leave PostgreSQL running. */
+    record Release(boolean toPatroni) implements ClusterCommand {}
 
     /** Hand over to {@code candidate}, or to the best, with nothing lost. */
     record Switchover(Optional<InstanceId> candidate) implements ClusterCommand {}

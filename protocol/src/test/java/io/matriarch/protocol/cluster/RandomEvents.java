@@ -17,6 +17,11 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -260,6 +265,11 @@ final class RandomEvents {
             case 48 -> new ScheduleCancelled(d.operationId(), Maintenance.Restart.of(d.id(), false), d.at());
             case 49 -> new ScheduleSkipped(d.operationId(), Maintenance.Restart.of(d.id(), false), "late", d.at());
             case 50 -> new InstanceReloadOrdered(d.id(), d.at());
+            case 51 -> new HandoverStarted(d.operationId(), HandoverKind.FROM_PATRONI, HandoverStep.INSTALL, d.at());
+            case 52 ->
+                new HandoverProgressed(
+                        d.operationId(), HandoverStep.MOVE_STANDBY, Optional.of(d.id()), Optional.empty(), d.at());
+            case 53 -> new HandoverEnded(d.operationId(), HandoverKind.FROM_PATRONI, Optional.empty(), d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

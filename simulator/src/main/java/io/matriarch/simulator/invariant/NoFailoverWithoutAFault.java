@@ -117,6 +117,8 @@ final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.AddInstance _,
                     ClusterCommand.RemoveInstance _,
                     ClusterCommand.RemoveCluster _,
+                    ClusterCommand.Adopt _,
+                    ClusterCommand.Release _,
                     ClusterCommand.Pause _,
                     ClusterCommand.CancelSchedule _,
                     ClusterCommand.AbortRestart _,

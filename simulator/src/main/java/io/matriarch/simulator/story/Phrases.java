@@ -163,6 +163,8 @@ final class Phrases {
             case ClusterCommand.Apply _,
                     ClusterCommand.AddInstance _,
                     ClusterCommand.RemoveCluster _,
+                    ClusterCommand.Adopt _,
+                    ClusterCommand.Release _,
                     ClusterCommand.Switchover _,
                     ClusterCommand.Pause _,
                     ClusterCommand.CancelSchedule _,

@@ -1,0 +1,238 @@
+package io.matriarch.simulator.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.matriarch.installation.Account;
+import io.matriarch.installation.Api;
+import io.matriarch.installation.Child;
+import io.matriarch.installation.Children;
+import io.matriarch.installation.Etcd;
+import io.matriarch.installation.Host;
+import io.matriarch.installation.InstallationFailure;
+import io.matriarch.installation.OrchestratorProcess;
+import io.matriarch.installation.Programs;
+import io.matriarch.installation.Sshd;
+import io.matriarch.installation.Time;
+import io.matriarch.installation.Workplace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Three hosts, an etcd, an orchestrator, and an HAProxy that checks port 8008; the databases on the hosts are the tests'. */
+final class AdoptionLab implements AutoCloseable {
+
+    static final List<Integer> HOSTS = List.of(1, 2, 3);
+    static final String BIN = "/usr/lib/postgresql/15/bin";
+    static final int BALANCER_PORT = 5000;
+
+    private static final Net NET = new Net("mxad", "10.97.37");
+    private static final String TOKEN = "adoption-laboratory";
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    /** What a command has printed and exited with. */
+    record Run(int exitCode, String output) {}
+
+    private final Time time = Time.real();
+    private final Account account = Account.unprivileged();
+    private final Namespaces namespaces = Namespaces.claim(NET);
+    private final Workplace files = Workplace.create("matriarch-adopt", account);
+    private final Children children = new Children(files);
+    private final Sshd sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
+    private final Api api = new Api(
+            URI.create("http://%s:%d".formatted(NET.addressOfOrchestrator(), LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
+    private final OrchestratorServer orchestrator =
+            new OrchestratorServer(NET.orchestrator(), children, files, api, time);
+
+    void build() throws InterruptedException {
+        var etcd = new Etcd.Member(NET.etcd(1), NET.addressOfEtcd(1), 2379, 2380, Namespaces.inside(NET.etcd(1)));
+        namespaces.add(etcd.name(), etcd.address());
+        new Etcd(children, Programs.find(), account, files, List.of(etcd), time).start();
+        HOSTS.forEach(host -> namespaces.add(NET.node(host), address(host)));
+        sshd.prepare(HOSTS.stream().map(this::host).toList());
+        for (var host : HOSTS) {
+            sshd.start(host(host));
+        }
+        namespaces.add(NET.orchestrator(), NET.addressOfOrchestrator());
+        files.write(
+                files.configuration(), LabFiles.configuration(NET, files, account.name(), List.of(etcd), "", TOKEN));
+        orchestrator.start();
+        startBalancer();
+    }
+
+    /** Gives up on a server after three failed checks, half a second apart, and closes its sessions then. */
+    private void startBalancer() {
+        var text = new StringBuilder("""
+                defaults
+                  mode tcp
+                  timeout connect 4s
+                  timeout client 10m
+                  timeout server 10m
+                  timeout check 3s
+                listen primary
+                  bind %s:%d
+                  option httpchk OPTIONS /primary
+                  default-server inter 500ms fall 3 rise 2 on-marked-down shutdown-sessions
+                """.formatted(balancer(), BALANCER_PORT));
+        HOSTS.forEach(host -> text.append("  server host%d %s:5432 check port 8008\n".formatted(host, address(host))));
+        var file = files.root().resolve("haproxy.cfg");
+        files.write(file, text.toString());
+        start("haproxy", List.of("/usr/sbin/haproxy", "-db", "-f", file.toString()));
+    }
+
+    private Host host(int number) {
+        return new Host(LabFiles.CLUSTER.instance(number), address(number), Namespaces.inside(NET.node(number)));
+    }
+
+    String address(int host) {
+        return NET.addressOfNode(host);
+    }
+
+    String balancer() {
+        return NET.addressOfClients();
+    }
+
+    String network() {
+        return NET.range() + ".0/24";
+    }
+
+    String etcd() {
+        return NET.addressOfEtcd(1) + ":2379";
+    }
+
+    Workplace files() {
+        return files;
+    }
+
+    OrchestratorServer orchestrator() {
+        return orchestrator;
+    }
+
+    /** A cluster that a failed test has left would be started again on the next test's ports. */
+    void forgetClusters() throws InterruptedException {
+        orchestrator.kill();
+        Programs.output(List.of(
+                "rm", "-f", files.orchestrator().resolve("journal.mv.db").toString()));
+        orchestrator.start();
+    }
+
+    /** Every process of the host is killed, and it stays down. */
+    void crash(int host) {
+        Namespaces.killAll(NET.node(host));
+    }
+
+    void boot(int host) throws InterruptedException {
+        sshd.start(host(host));
+    }
+
+    /** The command as the user of PostgreSQL on that host. */
+    List<String> on(int host, String... command) {
+        return host(host)
+                .running(account.running(Stream.concat(Stream.of("env", "HOME=/nonexistent"), Stream.of(command))
+                        .toList()));
+    }
+
+    /** Runs a script there that has to succeed. */
+    String shell(int host, String script) {
+        return Programs.output(on(host, "sh", "-ec", "cd /; " + script));
+    }
+
+    /** What the server with that socket directory answers its superuser; the error message if it does not. */
+    String ask(int host, Path sockets, String sql) {
+        try {
+            return Programs.output(on(
+                    host,
+                    "env",
+                    "-C",
+                    "/",
+                    "PGPASSWORD=super-secret",
+                    "timeout",
+                    "10",
+                    BIN + "/psql",
+                    "-h",
+                    sockets.toString(),
+                    "-XAtqc",
+                    sql));
+        } catch (InstallationFailure failed) {
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    Child start(String name, List<String> command) {
+        return children.start(name, files.root(), command);
+    }
+
+    Run matriarch(String... arguments) {
+        var command = new ArrayList<>(List.of(
+                OrchestratorProcess.javaHome().resolve("bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                OrchestratorProcess.ownJar().toString()));
+        command.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(Map.of("MATRIARCH_URL", api.base().toString(), "MATRIARCH_TOKEN", TOKEN));
+        try {
+            var process = builder.start();
+            var output = new String(process.getInputStream().readAllBytes(), UTF_8);
+            System.out.printf("$ matriarch %s%n%s%n", String.join(" ", arguments), output);
+            return new Run(process.waitFor(), output);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(stopped);
+        }
+    }
+
+    /** The orchestrator's log, which has a line for each event. */
+    String log() {
+        return read(files.log("orchestrator"));
+    }
+
+    static String read(Path file) {
+        try {
+            return Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    void await(String what, BooleanSupplier condition) throws InterruptedException {
+        var until = time.ticker().nanos() + LIMIT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (time.ticker().nanos() - until > 0) {
+                throw new AssertionError("timed out waiting for " + what);
+            }
+            time.rest(Duration.ofMillis(200));
+        }
+    }
+
+    /** Prints the end of every log, for the reader of a failed run. */
+    void printLogs(String of) {
+        files.contents().stream()
+                .filter(file ->
+                        file.toString().endsWith(".log") && !file.toString().matches(".*(sshd|etcd)[^/]*"))
+                .filter(file ->
+                        file.toString().contains(of) || file.toString().matches(".*/(orchestrator|haproxy).log"))
+                .forEach(file -> {
+                    var lines = read(file).lines().toList();
+                    System.out.println("=== " + file);
+                    lines.subList(Math.max(0, lines.size() - 60), lines.size()).forEach(System.out::println);
+                });
+    }
+
+    @Override
+    public void close() {
+        children.noMore().forEach(child -> child.end(Duration.ZERO));
+        api.close();
+        namespaces.close();
+        files.delete();
+    }
+}

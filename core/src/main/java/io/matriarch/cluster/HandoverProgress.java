@@ -1,0 +1,267 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Contact;
+import io.matriarch.failover.NodeView;
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRemoved;
+import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The next step of an adoption or a release (docs/adopt.md). It takes the place of every other reaction, so Matriarch promotes nothing from
+ * the first event of a handover to its last. An adoption that fails before it has touched a server is undone; any later step is repeated.
+ */
+public final class HandoverProgress {
+
+    /** A wait is recorded after this time, and another reason for it no sooner than that again. */
+    static final Duration QUIET = Duration.ofSeconds(20);
+
+    /** What the cluster actor does next. */
+    public sealed interface Next {
+
+        /** Nothing, if there are no events. */
+        record Persist(List<ClusterEvent> events) implements Next {}
+
+        /** Carry out the current step on the hosts, and pass its outcome to {@link #finished}. */
+        record Perform() implements Next {}
+    }
+
+    /** How a step on the hosts went. */
+    public sealed interface Outcome {
+
+        record Done() implements Outcome {}
+
+        /** The result of {@link HandoverStep#VERIFY}. */
+        record Found(InstanceId primary, SystemIdentifier system, Timeline timeline) implements Outcome {}
+
+        /** It may be partly done. */
+        record Failed(String why) implements Outcome {}
+    }
+
+    private final ClusterState state;
+    private final Handover handover;
+    private final Observations seen;
+    private final Instant now;
+
+    /** Only for a state with a handover. */
+    public HandoverProgress(ClusterState state, Observations seen, Instant now) {
+        this.state = state;
+        this.handover = state.handover().orElseThrow();
+        this.seen = seen;
+        this.now = now;
+    }
+
+    public Next next() {
+        return switch (handover.step()) {
+            case INSTALL, PAUSE_PATRONI, PREPARE, DROP_SLOTS, UNDO -> new Next.Perform();
+            case STOP_AGENTS, RESTORE_PATRONI, START_PATRONI, RESUME_PATRONI -> new Next.Perform();
+            // The new epoch has to be above the one in etcd.
+            case VERIFY ->
+                seen.key() instanceof LeaderKey.Unknown(var why)
+                        ? new Next.Persist(waiting("etcd is unreachable: " + why))
+                        : new Next.Perform();
+            case START_STANDBY_AGENTS -> await(standbys().map(InstanceState::id), this::whyNotStandby);
+            case START_PRIMARY_AGENT -> await(Stream.of(primary()), this::whyNotPrimary);
+            case MOVE_STANDBY -> await(handover.moved().stream(), this::whyNotMoved);
+            case MANAGE_PRIMARY -> await(Stream.of(primary()), this::whyNotManaged);
+            case SUSPEND -> await(state.instances().keySet().stream(), this::whyNotSuspended);
+        };
+    }
+
+    /** The events that follow from the outcome of the current step. */
+    public List<ClusterEvent> finished(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Done _ -> advance();
+            case Outcome.Found found ->
+                Stream.concat(Stream.of(adopted(found)), advance().stream()).toList();
+            case Outcome.Failed(var why)
+            when state.leader().isEmpty() && handover.step() != HandoverStep.UNDO ->
+                List.of(progressed(HandoverStep.UNDO, Optional.empty(), Optional.of(why)));
+            case Outcome.Failed(var why) -> handover.problem().isEmpty() ? problem(why) : waiting(why);
+        };
+    }
+
+    private Next await(Stream<InstanceId> instances, Function<InstanceId, Optional<String>> whyNot) {
+        return new Next.Persist(instances
+                .flatMap(id -> whyNot.apply(id).map(why -> id + ": " + why).stream())
+                .findFirst()
+                .map(this::waiting)
+                .orElseGet(this::advance));
+    }
+
+    private List<ClusterEvent> waiting(String why) {
+        var isNews = handover.problem().filter(known -> known.endsWith(why)).isEmpty();
+        return isNews && !now.isBefore(handover.since().plus(QUIET)) ? problem(why) : List.of();
+    }
+
+    /** An undo keeps its own reason in front. */
+    private List<ClusterEvent> problem(String why) {
+        var reason = handover.problem()
+                .filter(_ -> handover.step() == HandoverStep.UNDO)
+                .map(before -> before.split("; then ", 2)[0] + "; then " + why);
+        return List.of(progressed(handover.step(), Optional.empty(), reason.or(() -> Optional.of(why))));
+    }
+
+    private List<ClusterEvent> advance() {
+        var steps = HandoverStep.of(handover.kind());
+        var step = handover.step();
+        if (step == HandoverStep.UNDO || step == steps.getLast()) {
+            return end();
+        }
+        if (step == HandoverStep.START_PRIMARY_AGENT || step == HandoverStep.MOVE_STANDBY) {
+            var standby = nextStandby();
+            var next = standby.isPresent() ? HandoverStep.MOVE_STANDBY : HandoverStep.MANAGE_PRIMARY;
+            return List.of(progressed(next, standby, Optional.empty()));
+        }
+        return List.of(progressed(steps.get(steps.indexOf(step) + 1), Optional.empty(), Optional.empty()));
+    }
+
+    /** One at a time, so that in quorum mode the others acknowledge meanwhile; a cascaded one after its upstream. */
+    private Optional<InstanceId> nextStandby() {
+        return standbys()
+                .filter(standby -> !handover.moved().contains(standby.id()))
+                .min(Comparator.comparing(standby -> standby.spec()
+                        .patroni()
+                        .replicatefrom()
+                        .filter(upstream -> !handover.moved().contains(upstream) && !state.isLedBy(upstream))
+                        .isPresent()))
+                .map(InstanceState::id);
+    }
+
+    private List<ClusterEvent> end() {
+        var failure = handover.problem()
+                .filter(_ ->
+                        handover.step() == HandoverStep.UNDO && handover.kind().adopts());
+        var isManaged = handover.kind().adopts() && handover.step() != HandoverStep.UNDO;
+        return List.of(
+                new HandoverEnded(handover.operation(), handover.kind(), failure, now),
+                isManaged ? new ClusterResumed(now) : new ClusterRemoved(handover.operation(), false, now));
+    }
+
+    private ClusterEvent progressed(HandoverStep step, Optional<InstanceId> standby, Optional<String> problem) {
+        return new HandoverProgressed(handover.operation(), step, standby, problem, now);
+    }
+
+    private ClusterEvent adopted(Outcome.Found found) {
+        var epoch = seen.nextAfter(state.epoch());
+        var others = state.instances().values().stream()
+                .filter(instance -> !instance.id().equals(found.primary()))
+                .toList();
+        var synchronous = others.stream()
+                .filter(other -> other.spec().mayAcknowledge())
+                .filter(other -> other.spec()
+                        .patroni()
+                        .replicatefrom()
+                        .filter(id -> !id.equals(found.primary()))
+                        .isEmpty())
+                .map(InstanceState::id)
+                .toList();
+        return new ClusterAdopted(
+                found.primary(),
+                epoch,
+                epoch,
+                found.system(),
+                found.timeline(),
+                Optional.empty(),
+                state.isQuorum() ? state.standbysOf(synchronous) : StandbySet.NONE,
+                others.stream().map(InstanceState::id).toList(),
+                Optional.empty(),
+                true,
+                true,
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                now);
+    }
+
+    private Optional<String> whyNotStandby(InstanceId id) {
+        return unless(id, seen.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
+    }
+
+    private Optional<String> whyNotPrimary(InstanceId id) {
+        var serves = seen.node(id).word().filter(AgentReport::servesWrites).isPresent();
+        return unless(id, serves, "it is not a primary that holds the leader key");
+    }
+
+    /** A delayed standby streams again only when it has applied the WAL that it has. */
+    private Optional<String> whyNotMoved(InstanceId id) {
+        var isDelayed =
+                state.instance(id).flatMap(instance -> instance.spec().delay()).isPresent();
+        var streams = isDelayed || Streaming.isConfirmed(state, seen, id);
+        return unless(id, isConfigured(id) && streams, "it is not streaming under its new name");
+    }
+
+    private Optional<String> whyNotManaged(InstanceId id) {
+        var isSettled = state.standbys().isEmpty()
+                || seen.standbysOf(state.epoch())
+                        .filter(stored -> stored.record().isSettled())
+                        .isPresent();
+        return whyNotPrimary(id)
+                .or(() -> unless(id, isConfigured(id), "it has not reloaded its configuration"))
+                .or(() -> unless(id, isSettled, "its synchronous standbys have not caught up"));
+    }
+
+    private Optional<String> whyNotSuspended(InstanceId id) {
+        return unless(id, hasHandsOff(seen.node(id)), "its agent is still working on the server");
+    }
+
+    private boolean isConfigured(InstanceId id) {
+        return !hasHandsOff(seen.node(id))
+                && seen.node(id)
+                        .postgres()
+                        .flatMap(PostgresReport::parameters)
+                        .filter(parameters -> parameters.isOf(state.settingsOf(id))
+                                && parameters.contents().isPresent())
+                        .isPresent();
+    }
+
+    private static boolean hasHandsOff(NodeView node) {
+        return node.word()
+                .filter(report -> report.troubles().contains(AgentReport.HANDS_OFF))
+                .isPresent();
+    }
+
+    /** What the agent or its connection says is in the way, or else {@code otherwise}. */
+    private Optional<String> unless(InstanceId id, boolean done, String otherwise) {
+        var node = seen.node(id);
+        if (node.contact() instanceof Contact.Detached detached) {
+            return Optional.of("its agent is unreachable: " + detached.why());
+        }
+        // Agents that an earlier release has stopped were never heard to go.
+        if (!node.reportedAfter(handover.startedAt())) {
+            return Optional.of("its agent has not reported yet");
+        }
+        return done
+                ? Optional.empty()
+                : node.word().flatMap(AgentReport::obstacle).or(() -> Optional.of(otherwise));
+    }
+
+    private InstanceId primary() {
+        return state.leader().orElseThrow().instance();
+    }
+
+    private Stream<InstanceState> standbys() {
+        return state.instances().values().stream().filter(instance -> !state.isLedBy(instance.id()));
+    }
+}

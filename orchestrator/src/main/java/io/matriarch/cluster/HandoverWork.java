@@ -1,0 +1,16 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.HandoverProgress.Outcome;
+import io.matriarch.protocol.cluster.ClusterState;
+import java.util.function.Consumer;
+
+/** Carries out the steps of adoptions and releases on the hosts. */
+@FunctionalInterface
+public interface HandoverWork {
+
+    /** For an actor without access to hosts. */
+    HandoverWork NONE = (_, done) -> done.accept(new Outcome.Failed("this server cannot adopt or release clusters"));
+
+    /** Begins the current step of the handover in {@code state} and returns; {@code done} is called exactly once, from any thread. */
+    void perform(ClusterState state, Consumer<Outcome> done);
+}

@@ -1,0 +1,126 @@
+package io.matriarch.handover;
+
+import io.matriarch.handover.HostSurvey.Patroni;
+import io.matriarch.protocol.spec.ClusterSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What does not carry over from a running cluster, or behaves differently afterwards. */
+final class AdoptionNotes {
+
+    /** Of Patroni's dynamic configuration, what the inventory or the saved files stand for. */
+    private static final List<String> CARRIED = List.of(
+            "maximum_lag_on_failover",
+            "synchronous_mode",
+            "synchronous_mode_strict",
+            "postgresql",
+            "pause",
+            "slots",
+            "ignore_slots");
+
+    private static final List<String> TIMINGS = List.of("ttl", "loop_wait", "retry_timeout");
+
+    private final ClusterSpec spec;
+    private final ClusterSurvey survey;
+    private final List<String> notes = new ArrayList<>();
+
+    private AdoptionNotes(ClusterSpec spec, ClusterSurvey survey) {
+        this.spec = spec;
+        this.survey = survey;
+    }
+
+    static List<String> of(ClusterSpec spec, ClusterSurvey survey) {
+        var all = new AdoptionNotes(spec, survey);
+        survey.patroni().ifPresent(all::ofPatroni);
+        all.ofReplication();
+        return List.copyOf(all.notes);
+    }
+
+    /** A line for each member. */
+    static List<String> members(ClusterSurvey survey) {
+        return survey.hosts().stream()
+                .map(host -> "%s: %s on %s%s, data in %s"
+                        .formatted(
+                                host.instance(),
+                                host.server().standby() ? "standby" : "primary",
+                                host.address(),
+                                host.patroni()
+                                        .map(patroni -> ", Patroni's " + patroni.name())
+                                        .orElse(""),
+                                host.setting("data_directory")))
+                .toList();
+    }
+
+    private void noteIf(boolean holds, String note) {
+        if (holds) {
+            notes.add(note);
+        }
+    }
+
+    private void ofPatroni(Patroni patroni) {
+        notes.add("ttl, loop_wait and retry_timeout do not carry over: pg_rto (%d s) determines all timeouts"
+                .formatted(spec.settings().rto().toSeconds()));
+        var dynamic = patroni.dynamic().properties().stream()
+                .filter(entry -> !CARRIED.contains(entry.getKey()) && !TIMINGS.contains(entry.getKey()))
+                .filter(entry -> !entry.getValue().asText().equals("false"))
+                .map(entry -> entry.getKey());
+        var local = survey.hosts().stream()
+                .flatMap(host -> host.patroni().stream())
+                .flatMap(own -> own.localKeys().stream());
+        Stream.concat(dynamic, local)
+                .distinct()
+                .forEach(key -> notes.add("Patroni's %s does not carry over".formatted(key)));
+        noteIf(
+                !patroni.dynamic().path("slots").isEmpty(),
+                "Patroni's permanent slots are kept, but one that is dropped is not created again");
+        var renamed = survey.hosts().stream()
+                .filter(host -> host.patroni()
+                        .filter(own -> !own.name().equals(host.instance().value()))
+                        .isPresent())
+                .map(host -> host.patroni().orElseThrow().name() + " to " + host.instance())
+                .toList();
+        noteIf(
+                !renamed.isEmpty(),
+                "members are renamed (%s); vip-manager and other tools that compare the leader key with a name must accept the new names"
+                        .formatted(String.join(", ", renamed)));
+        noteIf(
+                !patroni.dcs().equals("etcd3"),
+                "Patroni's keys are in its DCS '%s', Matriarch's in etcd with protocol 3; tools that read them must follow"
+                        .formatted(patroni.dcs()));
+        noteIf(
+                patroni.isOn("synchronous_mode") && !patroni.isOn("synchronous_mode_strict"),
+                "synchronous mode becomes strict: without a streaming standby, commits wait");
+    }
+
+    private void ofReplication() {
+        var primary = survey.primary();
+        var role = spec.settings().inside().replicationRole().value();
+        notes.add(
+                survey.role(role).isPresent()
+                        ? "the role %s keeps its password, stored as SCRAM, and gets pg_monitor and the functions that pg_rewind needs"
+                                .formatted(role)
+                        : "the replication role %s is created".formatted(role));
+        noteIf(survey.monitoringRole().isEmpty(), "the monitoring role dbuser_monitor is created");
+        noteIf(
+                survey.isSynchronous(),
+                "synchronous_standby_names becomes a quorum of half the standbys, rounded up; it is '%s' now"
+                        .formatted(primary.setting("synchronous_standby_names")));
+        noteIf(
+                survey.isSynchronous()
+                        && !List.of("on", "remote_apply")
+                                .contains(primary.server().configured().getOrDefault("synchronous_commit", "on")),
+                "synchronous_commit becomes on, which pg_rpo 0 requires");
+        noteIf(
+                primary.setting("ssl").equals("on"),
+                "replication uses TLS without verification (sslmode=prefer); pg_tls: true verifies it after the adoption");
+        noteIf(
+                primary.setting("wal_log_hints").equals("off")
+                        && primary.setting("data_checksums").equals("off"),
+                "without wal_log_hints or data checksums, a former primary is cloned instead of rewound");
+        noteIf(
+                !survey.uncopiedLogicalSlots().isEmpty(),
+                "the logical slots %s are lost in a failover until pg_slot_sync is true, which restarts each standby once and needs hot_standby_feedback"
+                        .formatted(survey.uncopiedLogicalSlots()));
+    }
+}

@@ -1,0 +1,191 @@
+package io.matriarch.handover;
+
+import io.matriarch.handover.HostSurvey.Patroni;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.secret.SystemPasswords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** Why running servers cannot be adopted as an inventory declares them, without a restart and without a change that clients would notice. */
+final class AdoptionObstacles {
+
+    private static final int OLDEST_VERSION = 14;
+    private static final String LATER = "; adopt the cluster as it is, then change it with `matriarch apply`";
+    private static final List<String> CHANGED_BY_RELOAD =
+            List.of("primary_conninfo", "primary_slot_name", "synchronous_standby_names", "restart_after_crash");
+
+    private final ClusterSpec spec;
+    private final ClusterSurvey survey;
+    private final List<String> found = new ArrayList<>();
+
+    private AdoptionObstacles(ClusterSpec spec, ClusterSurvey survey) {
+        this.spec = spec;
+        this.survey = survey;
+    }
+
+    /** @param passwords those that the inventory declares, or that are in the secret store */
+    static List<String> of(ClusterSpec spec, ClusterSurvey survey, SortedMap<String, Secret> passwords) {
+        var obstacles = new AdoptionObstacles(spec, survey);
+        obstacles.checkSettings(spec.settings());
+        obstacles.checkReplicationRole(Optional.ofNullable(passwords.get(SystemPasswords.REPLICATOR)));
+        survey.monitoringRole().ifPresent(obstacles::checkMonitoringRole);
+        survey.patroni().ifPresent(obstacles::checkPatroni);
+        survey.hosts()
+                .forEach(host ->
+                        obstacles.check(host, spec.instance(host.instance()).orElseThrow()));
+        return obstacles.found.stream().distinct().toList();
+    }
+
+    private void refuseIf(boolean holds, String why) {
+        if (holds) {
+            found.add(why);
+        }
+    }
+
+    private void checkSettings(ClusterSettings settings) {
+        var version = survey.primary().majorVersion();
+        refuseIf(
+                version < OLDEST_VERSION,
+                "PostgreSQL %d is not supported; the oldest version is %d".formatted(version, OLDEST_VERSION));
+        settings.majorVersion()
+                .ifPresent(declared -> refuseIf(
+                        declared != version,
+                        "pg_version is %d, but the servers run PostgreSQL %d".formatted(declared, version)));
+        refuseIf(
+                survey.isSynchronous() && settings.rpoBytes() > 0,
+                "replication is synchronous, but pg_rpo is not 0" + LATER);
+        refuseIf(
+                !survey.isSynchronous() && settings.rpoBytes() == 0,
+                "pg_rpo is 0, but replication is asynchronous" + LATER);
+        refuseIf(
+                settings.usesTls() || settings.usesHttps(),
+                "pg_tls or patroni_ssl_enabled would replace certificates" + LATER);
+        refuseIf(settings.around().backups().isPresent(), "pgbackrest_enabled would replace archive_command" + LATER);
+        refuseIf(
+                settings.around().virtualAddress().isPresent(),
+                "pg_vip_enabled would move an address that may be in use" + LATER);
+        refuseIf(
+                settings.inside().upstream().isPresent()
+                        || settings.inside().origin().isPresent(),
+                "pg_upstream on the primary and pg_pitr are for new clusters only");
+    }
+
+    private void checkReplicationRole(Optional<Secret> declared) {
+        var name = spec.settings().inside().replicationRole().value();
+        var inUse = Optional.ofNullable(survey.passwords(name).get(SystemPasswords.REPLICATOR));
+        survey.role(name).ifPresent(role -> {
+            refuseIf(
+                    role.superuser(),
+                    "the replication role %s is a superuser, which Matriarch would revoke; set pg_replication_username to a new role"
+                            .formatted(name));
+            refuseIf(
+                    role.hasPassword() && inUse.isEmpty() && declared.isEmpty(),
+                    "the password of the replication role %s was not found on the hosts; declare pg_replication_password, or set pg_replication_username to a new role"
+                            .formatted(name));
+        });
+        refuseIf(
+                inUse.isPresent() && declared.isPresent() && !inUse.equals(declared),
+                "pg_replication_password differs from the password that the standbys use; remove it from the inventory");
+    }
+
+    private void checkMonitoringRole(HostSurvey.Role role) {
+        var settings = spec.settings();
+        if (settings.role(MetricsSpec.ROLE.name()).isPresent()) {
+            return;
+        }
+        var logsIn =
+                settings.around().metrics().flatMap(MetricsSpec::postgresPort).isPresent()
+                        || !settings.askers().isEmpty();
+        refuseIf(
+                role.superuser(),
+                "%s is a superuser, which Matriarch would revoke; declare it in pg_users".formatted(role.name()));
+        refuseIf(
+                logsIn && role.hasPassword(),
+                "the exporter or PgBouncer would log in as the existing role %s; declare pg_monitor_password, or turn them off"
+                        .formatted(role.name()));
+    }
+
+    private void checkPatroni(Patroni patroni) {
+        var names = survey.hosts().stream()
+                .flatMap(host -> host.patroni().map(Patroni::name).stream())
+                .toList();
+        patroni.members()
+                .forEach(member -> refuseIf(
+                        !names.contains(member),
+                        "Patroni's member %s is not in the inventory, and could promote itself; add its host, or stop it"
+                                .formatted(member)));
+        refuseIf(patroni.localKeys().contains("citus"), "Citus clusters cannot be adopted");
+    }
+
+    private void check(HostSurvey host, InstanceSpec instance) {
+        var before = found.size();
+        var server = host.server();
+        var settings = instance.settingsIn(spec.settings());
+        found.addAll(host.problems());
+        server.errors().forEach(error -> found.add("a reload would fail: " + error));
+        refuseIf(
+                !server.system().equals(survey.primary().server().system()),
+                "its system identifier differs from the primary's");
+        refuseIf(server.standby() && server.upstream().isEmpty(), "the standby is not streaming");
+        refuseIf(
+                !server.standby() && !instance.role().mayLead(),
+                "it is the primary, but its pg_role is never promoted");
+        refuseIf(
+                server.standby() && host.isDelayed() != instance.delay().isPresent(),
+                "recovery_min_apply_delay is %s; pg_role must be delayed exactly if there is a delay"
+                        .formatted(host.setting("recovery_min_apply_delay")));
+        CHANGED_BY_RELOAD.forEach(name -> refuseIf(
+                server.commandLine().contains(name),
+                name + " is on PostgreSQL's command line, where no reload can change it"));
+        checkRoom(host);
+        refuseIf(
+                server.standby()
+                        && settings.value(NamedSetting.SLOT_SYNC).orElseThrow()
+                        && !survey.uncopiedLogicalSlots().isEmpty(),
+                "copying the logical slots %s would restart the standby; set pg_slot_sync: false%s"
+                        .formatted(survey.uncopiedLogicalSlots(), LATER));
+        settings.parameters()
+                .forEach((name, value) -> refuseIf(
+                        Stream.of(host.setting(name), server.configured().get(name))
+                                .noneMatch(value::equalsIgnoreCase),
+                        "pg_parameters.%s is '%s', but the server has '%s'%s"
+                                .formatted(name, value, host.setting(name), LATER)));
+        refuseIf(
+                host.patroni().isPresent() != survey.patroni().isPresent(),
+                "Patroni must run on all hosts or on none, as on the primary");
+        host.patroni().ifPresent(patroni -> check(host, patroni));
+        found.subList(before, found.size()).replaceAll(why -> host.address() + ": " + why);
+    }
+
+    /** The new slots exist beside the old ones for a while, and a promotion takes one more. */
+    private void checkRoom(HostSurvey host) {
+        var present = Stream.of(host, survey.primary())
+                .flatMap(one -> one.server().slots().stream().map(HostSurvey.Slot::name));
+        var ours = survey.hosts().stream().map(other -> other.instance().slotName());
+        var needed = Stream.concat(present, ours).distinct().count();
+        var limit = Integer.parseInt(host.setting("max_replication_slots"));
+        refuseIf(limit < needed, "max_replication_slots is %d, and the adoption needs %d".formatted(limit, needed));
+    }
+
+    private void check(HostSurvey host, Patroni patroni) {
+        found.addAll(patroni.problems());
+        refuseIf(
+                patroni.restPort() != spec.settings().restPort(),
+                "patroni_port is %d, but Patroni listens on %d"
+                        .formatted(spec.settings().restPort(), patroni.restPort()));
+        refuseIf(
+                patroni.https(),
+                "Patroni's REST API uses HTTPS, and its health checks would fail; remove restapi.certfile first");
+        refuseIf(
+                host.setting("stats_temp_directory").endsWith(".pg_stat_tmp"),
+                "systemd deletes stats_temp_directory when Patroni stops; reset that parameter first");
+    }
+}

@@ -1,0 +1,58 @@
+package io.matriarch.handover;
+
+import io.matriarch.lease.EtcdCaller;
+import io.matriarch.lease.EtcdReply;
+import io.matriarch.lease.EtcdTransaction;
+import io.matriarch.lease.EtcdTransaction.Operation;
+import io.matriarch.lease.LeaderKeys;
+import io.matriarch.lease.LeaderSnapshot;
+import io.matriarch.lease.LeaseStep;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** A cluster's keys in etcd, as far as a handover is concerned with them. Calls block, and throw {@link HandoverFailure}. */
+record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    static ClusterKeys of(EtcdCaller.Source source, ClusterName cluster, ClusterSettings settings) {
+        return new ClusterKeys(source.of(settings.etcdEndpoints()), LeaderKeys.of(settings.namespace(), cluster));
+    }
+
+    Optional<String> leader() {
+        return transact(List.of(new Operation.Read(keys.leader())))
+                .read()
+                .getFirst()
+                .map(LeaderSnapshot.Stored::value);
+    }
+
+    /** Those that Patroni would take for its own. The epoch stays, for it must never go back. */
+    void deleteLeaderAndMembers() {
+        transact(Stream.of(keys.leader(), keys.standbys(), keys.ahead(), keys.prefix() + "members/")
+                .<Operation>map(Operation.DeletePrefix::new)
+                .toList());
+    }
+
+    private EtcdTransaction.Answer transact(List<Operation> operations) {
+        var done = new CompletableFuture<EtcdReply<EtcdTransaction.Answer>>();
+        etcd.call(
+                new LeaseStep.Transact<EtcdReply<EtcdTransaction.Answer>>(
+                        new EtcdTransaction(List.of(), operations, List.of()), LeaseStep.Done::new),
+                TIMEOUT,
+                done::complete);
+        return switch (done.join()) {
+            case EtcdReply.Answer<EtcdTransaction.Answer>(var answer) -> answer;
+            case EtcdReply.NoSuchLease<EtcdTransaction.Answer>(var why) -> throw unreachable(why);
+            case EtcdReply.Silence<EtcdTransaction.Answer>(var why) -> throw unreachable(why);
+        };
+    }
+
+    private static HandoverFailure unreachable(String why) {
+        return new HandoverFailure(List.of("etcd is unreachable: " + why));
+    }
+}

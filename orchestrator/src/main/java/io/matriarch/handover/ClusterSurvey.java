@@ -1,0 +1,117 @@
+package io.matriarch.handover;
+
+import io.matriarch.handover.HostSurvey.Patroni;
+import io.matriarch.persistence.secret.SecretNames;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.secret.SystemPasswords;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The surveys of all hosts of a cluster, of which exactly one is a primary. */
+record ClusterSurvey(List<HostSurvey> hosts) {
+
+    ClusterSurvey {
+        hosts = List.copyOf(hosts);
+        var primaries = hosts.stream()
+                .filter(host -> !host.server().standby())
+                .map(HostSurvey::address)
+                .toList();
+        if (primaries.size() != 1) {
+            throw new HandoverFailure(List.of(
+                    primaries.isEmpty()
+                            ? "all servers are standbys; a cluster without a primary, or a standby cluster, cannot be adopted"
+                            : "more than one server is a primary: " + primaries));
+        }
+    }
+
+    HostSurvey primary() {
+        return hosts.stream()
+                .filter(host -> !host.server().standby())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<HostSurvey> standbys() {
+        return hosts.stream().filter(host -> host.server().standby()).toList();
+    }
+
+    /** The primary's. */
+    Optional<Patroni> patroni() {
+        return primary().patroni();
+    }
+
+    boolean isSynchronous() {
+        return !primary().setting("synchronous_standby_names").isBlank()
+                || patroni().filter(patroni -> patroni.isOn("synchronous_mode")).isPresent();
+    }
+
+    /** The slots that members stream by today, except those that have Matriarch's names already. */
+    List<String> formerSlots() {
+        var ours = hosts.stream().map(host -> host.instance().slotName()).toList();
+        return Stream.concat(
+                        hosts.stream().flatMap(host -> host.patroni().map(Patroni::slot).stream()),
+                        standbys().stream().map(host -> host.setting("primary_slot_name")))
+                .filter(name -> !name.isEmpty() && !ours.contains(name))
+                .distinct()
+                .toList();
+    }
+
+    /** Logical slots that a standby has no copy of. It can load one only by a restart. */
+    List<String> uncopiedLogicalSlots() {
+        return primary().server().slots().stream()
+                .filter(HostSurvey.Slot::logical)
+                .filter(slot -> standbys().stream()
+                        .anyMatch(host -> !host.server().slots().contains(slot)))
+                .map(HostSurvey.Slot::name)
+                .toList();
+    }
+
+    /** By their names in the secret store. */
+    SortedMap<String, Secret> passwords(String replicationRole) {
+        var passwords = new TreeMap<String, Secret>();
+        patroni()
+                .filter(patroni -> patroni.superuser().equals(SystemPasswords.SUPERUSER))
+                .flatMap(Patroni::superuserPassword)
+                .ifPresent(password -> passwords.put(SystemPasswords.SUPERUSER, password));
+        hosts.stream()
+                .flatMap(host -> host.replicationPassword(replicationRole).stream())
+                .findFirst()
+                .ifPresent(password -> passwords.put(SystemPasswords.REPLICATOR, password));
+        // Agents always set this role's password, and a verifier leaves it as it is.
+        monitoringRole()
+                .flatMap(HostSurvey.Role::verifier)
+                .ifPresent(verifier -> passwords.put(SecretNames.of(MetricsSpec.ROLE.name()), verifier));
+        return passwords;
+    }
+
+    Optional<HostSurvey.Role> monitoringRole() {
+        return role(MetricsSpec.ROLE.name().value());
+    }
+
+    Optional<HostSurvey.Role> role(String name) {
+        return primary().server().roles().stream()
+                .filter(role -> role.name().equals(name))
+                .findFirst();
+    }
+
+    /** Counts each of {@code standbys} under its present and its next name, so that commits are acknowledged all through the change. */
+    String namesInTransition(StandbySet standbys, Epoch epoch) {
+        if (standbys.isEmpty()) {
+            return "";
+        }
+        return hosts.stream()
+                .filter(host -> standbys.standbys().contains(host.instance()))
+                .flatMap(host -> Stream.of(host.applicationName(), StandbyName.of(host.instance(), Optional.of(epoch))))
+                .map(name -> name.matches("[\\w .@:/-]+") ? '"' + name + '"' : "*")
+                .distinct()
+                .collect(Collectors.joining(", ", "ANY " + standbys.acknowledgements() + " (", ")"));
+    }
+}

@@ -1,0 +1,58 @@
+package io.matriarch.handover;
+
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.ClusterSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Examines hosts before a handover, and changes nothing. Calls block, and throw a {@link HandoverFailure} with all that stands in the way. */
+public interface HandoverPlanner {
+
+    /** For a server without access to hosts. */
+    HandoverPlanner NONE = new HandoverPlanner() {
+        @Override
+        public Description describe(Servers servers) {
+            throw unavailable();
+        }
+
+        @Override
+        public Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords) {
+            throw unavailable();
+        }
+
+        @Override
+        public List<String> release(ClusterState state, boolean toPatroni) {
+            throw unavailable();
+        }
+
+        private HandoverFailure unavailable() {
+            return new HandoverFailure(List.of("this server cannot adopt or release clusters"));
+        }
+    };
+
+    /** @param name for the cluster; by default Patroni's scope */
+    record Servers(List<NodeAddress> addresses, int port, Optional<ClusterName> name) {}
+
+    /** @param notes what does not carry over, and what would keep the cluster from being adopted now */
+    record Description(ClusterName cluster, String inventory, List<String> notes) {}
+
+    /**
+     * @param members a line for each
+     * @param notes what does not carry over
+     * @param passwords of the superuser, the replication role and the monitoring role, by their names in the secret store, as far as they are known
+     */
+    record Adoption(
+            boolean fromPatroni, List<String> members, List<String> notes, SortedMap<String, Secret> passwords) {}
+
+    /** An inventory for running servers. */
+    Description describe(Servers servers);
+
+    Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords);
+
+    /** Returns what an operator should know of the release. */
+    List<String> release(ClusterState state, boolean toPatroni);
+}

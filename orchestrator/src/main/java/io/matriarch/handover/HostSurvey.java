@@ -1,0 +1,183 @@
+package io.matriarch.handover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.json.ProtocolJson;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What handover.sh has found on one host. Holds passwords: never printed.
+ *
+ * @param problems of the host itself
+ * @param passwordFile the lines of the one that its replication uses
+ */
+record HostSurvey(
+        InstanceId instance,
+        NodeAddress address,
+        Server server,
+        Optional<Patroni> patroni,
+        List<String> problems,
+        List<String> passwordFile) {
+
+    private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
+
+    /**
+     * A running PostgreSQL.
+     *
+     * @param timeline 0 on a standby
+     * @param current every parameter as SHOW prints it
+     * @param configured those that its files or its command line set, without ALTER SYSTEM's
+     * @param upstream the host that it streams from
+     * @param user as whom it streams
+     */
+    record Server(
+            boolean standby,
+            String system,
+            int timeline,
+            String locale,
+            SortedMap<String, String> current,
+            SortedMap<String, String> configured,
+            List<String> commandLine,
+            List<String> errors,
+            String hba,
+            List<Slot> slots,
+            List<Role> roles,
+            Optional<String> upstream,
+            Optional<String> user) {}
+
+    record Slot(String name, boolean logical) {}
+
+    /** @param verifier of the monitoring role only */
+    record Role(String name, boolean superuser, boolean hasPassword, Optional<Secret> verifier) {}
+
+    /**
+     * A member of Patroni.
+     *
+     * @param slot the name of the slot that it streams by
+     * @param dcs the section of its configuration, such as {@code etcd3}
+     * @param localKeys those of its own configuration that Matriarch has no use for
+     * @param dynamic the cluster's configuration in the DCS
+     */
+    record Patroni(
+            String name,
+            String scope,
+            String namespace,
+            String slot,
+            int restPort,
+            boolean https,
+            String dcs,
+            List<String> dcsHosts,
+            String replicationUser,
+            Optional<Secret> replicationPassword,
+            String superuser,
+            Optional<Secret> superuserPassword,
+            SortedMap<String, String> tags,
+            List<String> localKeys,
+            JsonNode dynamic,
+            List<String> members,
+            List<String> problems) {
+
+        static Optional<Patroni> in(List<String> lines) {
+            return values(lines, "patroni").findFirst().map(json -> ProtocolJson.read(json, Patroni.class));
+        }
+
+        /** Patroni takes several spellings of a switch. */
+        boolean isOn(String key) {
+            return dynamic.path(key).asText().matches("(?i)true|on|yes|1|quorum");
+        }
+    }
+
+    /** @throws IllegalArgumentException when the lines are not the script's */
+    static HostSurvey of(InstanceId instance, NodeAddress address, List<String> lines) {
+        return new HostSurvey(
+                instance,
+                address,
+                ProtocolJson.read(values(lines, "postgres").findFirst().orElse("null"), Server.class),
+                Patroni.in(lines),
+                values(lines, "problem").toList(),
+                values(lines, "pgpass").toList());
+    }
+
+    static Stream<String> values(List<String> lines, String key) {
+        return lines.stream().filter(line -> line.startsWith(key + " ")).map(line -> line.substring(key.length() + 1));
+    }
+
+    HostSurvey as(InstanceId other) {
+        return new HostSurvey(other, address, server, patroni, problems, passwordFile);
+    }
+
+    /** Empty text for a parameter that this version does not have. */
+    String setting(String name) {
+        return server.current().getOrDefault(name, "");
+    }
+
+    int majorVersion() {
+        return Integer.parseInt(setting("server_version_num")) / 10_000;
+    }
+
+    boolean isDelayed() {
+        return server.standby() && !setting("recovery_min_apply_delay").equals("0");
+    }
+
+    /** The name under which it streams, as PostgreSQL chooses it. */
+    String applicationName() {
+        return connectionValue("application_name")
+                .or(() -> Optional.of(setting("cluster_name")).filter(name -> !name.isEmpty()))
+                .orElse("walreceiver");
+    }
+
+    /** A value in primary_conninfo, which may be a URI. */
+    Optional<String> connectionValue(String key) {
+        var match = Pattern.compile(
+                        "(?:^|[\\s?&])" + key + "\\s*=\\s*(?:'((?:[^'\\\\]|\\\\.)*+)'|((?:[^\\s\\\\]|\\\\.)++))")
+                .matcher(setting("primary_conninfo"));
+        if (!match.find()) {
+            return Optional.empty();
+        }
+        var value = match.group(1) != null ? match.group(1) : match.group(2);
+        return Optional.of(
+                setting("primary_conninfo").startsWith("postgres") ? value.split("&", 2)[0] : unescaped(value));
+    }
+
+    /** The password of {@code role} that Patroni or this standby logs in with. */
+    Optional<Secret> replicationPassword(String role) {
+        if (patroni.isPresent()) {
+            return patroni.filter(own -> own.replicationUser().equals(role)).flatMap(Patroni::replicationPassword);
+        }
+        return server.user()
+                .filter(role::equals)
+                .flatMap(_ -> connectionValue("password").or(() -> inPasswordFile(role)))
+                .filter(password -> !password.isEmpty())
+                .map(Secret::new);
+    }
+
+    private Optional<String> inPasswordFile(String role) {
+        var wanted = List.of(server.upstream().orElse(""), setting("port"), "replication", role);
+        return passwordFile.stream()
+                .map(line -> FIELD.matcher(line)
+                        .results()
+                        .map(field -> unescaped(field.group(1)))
+                        .toList())
+                .filter(fields -> fields.size() > wanted.size())
+                .filter(fields -> Stream.of(0, 1, 2, 3)
+                        .allMatch(
+                                i -> fields.get(i).equals("*") || fields.get(i).equals(wanted.get(i))))
+                .map(fields -> fields.get(wanted.size()))
+                .findFirst();
+    }
+
+    private static String unescaped(String text) {
+        return text.replaceAll("\\\\(.)", "$1");
+    }
+
+    @Override
+    public String toString() {
+        return "HostSurvey[%s]".formatted(address);
+    }
+}

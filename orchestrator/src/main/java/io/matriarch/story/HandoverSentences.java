@@ -1,0 +1,33 @@
+package io.matriarch.story;
+
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
+
+/** The events of adoptions and releases, for people. */
+final class HandoverSentences {
+
+    private HandoverSentences() {}
+
+    static String of(HandoverStarted e) {
+        var what = switch (e.kind()) {
+            case FROM_PATRONI -> "adopting the cluster from Patroni";
+            case FROM_REPLICATION -> "adopting the cluster from plain streaming replication";
+            case TO_PATRONI -> "releasing the cluster to Patroni";
+            case TO_REPLICATION -> "releasing the cluster";
+        };
+        return what + ": " + e.step().sentence();
+    }
+
+    static String of(HandoverProgressed e) {
+        var joint = e.step() == HandoverStep.UNDO ? ": " : ": not finished yet, retrying: ";
+        return e.step().sentence()
+                + e.instance().map(id -> ": " + id).orElse("")
+                + e.problem().map(why -> joint + why).orElse("");
+    }
+
+    static String of(HandoverEnded e) {
+        return e.kind().word() + e.failure().map(why -> " aborted: " + why).orElse(" completed");
+    }
+}

@@ -1,0 +1,87 @@
+package io.matriarch.protocol.cluster;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An adoption or a release in progress (docs/adopt.md).
+ *
+ * @param moved the standbys that were told to stream under Matriarch's names, in that order
+ * @param problem why the step has not finished, as last recorded
+ * @param since when the step began or its problem was last recorded
+ */
+public record Handover(
+        OperationId operation,
+        HandoverKind kind,
+        HandoverStep step,
+        List<InstanceId> moved,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> problem,
+        Instant startedAt,
+        Instant since) {
+
+    public Handover {
+        moved = List.copyOf(moved);
+    }
+
+    /** Whether the orchestrator keeps an agent running on that instance. */
+    public static boolean supervises(ClusterState state, InstanceId id) {
+        return state.handover()
+                .map(handover -> switch (handover.step()) {
+                    case START_STANDBY_AGENTS -> !state.isLedBy(id);
+                    case START_PRIMARY_AGENT, MOVE_STANDBY, MANAGE_PRIMARY, DROP_SLOTS, SUSPEND -> true;
+                    case INSTALL, PAUSE_PATRONI, VERIFY, PREPARE, UNDO -> false;
+                    case STOP_AGENTS, RESTORE_PATRONI, START_PATRONI, RESUME_PATRONI -> false;
+                })
+                .orElse(true);
+    }
+
+    /** Whether that instance's agent is to start and reconfigure nothing. An adoption ends that for one instance after the other. */
+    public static boolean keepsHandsOff(ClusterState state, InstanceId id) {
+        return state.handsOff().isPresent()
+                && state.handover().filter(handover -> handover.manages(id)).isEmpty();
+    }
+
+    private boolean manages(InstanceId id) {
+        return step == HandoverStep.MANAGE_PRIMARY || step == HandoverStep.DROP_SLOTS || moved.contains(id);
+    }
+
+    static ClusterState onStarted(ClusterState state, HandoverStarted e) {
+        return with(
+                state,
+                Optional.of(
+                        new Handover(e.operation(), e.kind(), e.step(), List.of(), Optional.empty(), e.at(), e.at())));
+    }
+
+    static ClusterState onProgressed(ClusterState state, HandoverProgressed e) {
+        return with(
+                state,
+                state.handover()
+                        .map(before -> new Handover(
+                                before.operation(),
+                                before.kind(),
+                                e.step(),
+                                Stream.concat(before.moved().stream(), e.instance().stream())
+                                        .distinct()
+                                        .toList(),
+                                e.problem(),
+                                before.startedAt(),
+                                e.at())));
+    }
+
+    static ClusterState onEnded(ClusterState state) {
+        return with(state, Optional.empty());
+    }
+
+    private static ClusterState with(ClusterState state, Optional<Handover> next) {
+        return state.but().handover(next).build();
+    }
+}
