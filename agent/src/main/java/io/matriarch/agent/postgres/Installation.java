@@ -164,7 +164,10 @@ final class Installation {
                         + InheritedConfiguration.of(home)
                                 .map(InheritedConfiguration::identities)
                                 .orElse(""));
-        configuration.tls().deleteUnusedKey();
+        // The adopted settings of a cluster that was released before may name it.
+        if (configuration.inherited().isEmpty()) {
+            configuration.tls().deleteUnusedKey();
+        }
         altered.clean();
         signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.StandbyOfNobody);
         signal("recovery.signal", role instanceof StartAs.PromotedAtStart);
