@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,8 +24,11 @@ import java.util.zip.CRC32C;
  */
 final class ControlBytes {
 
-    /** The layout below: that of PostgreSQL 13 to 17, as a 64-bit machine has it. */
-    private static final int KNOWN_LAYOUT = 1_300;
+    /**
+     * Where the checksum lies on a 64-bit machine, by layout: 1300 is PostgreSQL 13 to 16. The fields below have the same place in all of
+     * them: 17 has put wal_level into padding, and 18 has added default_char_signedness behind them.
+     */
+    private static final Map<Integer, Integer> CHECKSUMS = Map.of(1_300, 288, 1_700, 288, 1_800, 292);
 
     private static final int SYSTEM = 0;
     private static final int LAYOUT = 8;
@@ -36,7 +40,6 @@ final class ControlBytes {
     private static final int RECOVERY_TIMELINE = 144;
     private static final int FIRST_SETTING = 180;
     private static final int SEGMENT_BYTES = 228;
-    private static final int CHECKSUM = 288;
 
     /** By their numbers, as pg_controldata calls them. */
     private static final List<String> STATES = List.of(
@@ -65,7 +68,7 @@ final class ControlBytes {
 
     static Optional<ControlFile> parse(byte[] file) {
         var bytes = ByteBuffer.wrap(file).order(ByteOrder.nativeOrder());
-        if (file.length < CHECKSUM + Integer.BYTES || bytes.getInt(LAYOUT) != KNOWN_LAYOUT || !isWhole(bytes)) {
+        if (file.length < LAYOUT + Integer.BYTES || !isWhole(bytes)) {
             return Optional.empty();
         }
         try {
@@ -93,9 +96,13 @@ final class ControlBytes {
     }
 
     private static boolean isWhole(ByteBuffer bytes) {
+        var checksum = CHECKSUMS.get(bytes.getInt(LAYOUT));
+        if (checksum == null || bytes.limit() < checksum + Integer.BYTES) {
+            return false;
+        }
         var sum = new CRC32C();
-        sum.update(bytes.slice(0, CHECKSUM));
-        return (int) sum.getValue() == bytes.getInt(CHECKSUM);
+        sum.update(bytes.slice(0, checksum));
+        return (int) sum.getValue() == bytes.getInt(checksum);
     }
 
     private static SortedMap<String, Integer> settings(ByteBuffer bytes) {
