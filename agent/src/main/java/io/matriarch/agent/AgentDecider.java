@@ -124,6 +124,7 @@ public final class AgentDecider {
             case Assignment.Follow goal -> Following.pursue(turn, goal.system(), goal.leaderReady(), upstreamOf(goal));
             case Assignment.Detach _ -> Detaching.pursue(turn);
             case Assignment.Rest _ -> {
+                turn.pledge.hold().ifPresent(_ -> turn.blockedBy("kept stopped by a major upgrade"));
                 if (turn.server.isUp()) {
                     turn.serve(turn.stop());
                 } else {

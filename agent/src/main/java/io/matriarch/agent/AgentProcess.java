@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -107,6 +108,9 @@ final class AgentProcess {
         var socket = files.socket();
         var vigil = guardian.begin(until -> inputs.add(new Input.DeadlineAcknowledged(until)));
         var decider = lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::add));
+        var orchestrators = new CompletableFuture<ControlServer>();
+        var upgrades = new UpgradeWorker(
+                server.upgrade(), message -> orchestrators.join().tell(message));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
@@ -114,8 +118,13 @@ final class AgentProcess {
                 var control = ControlServer.start(socket, welcome(), input -> {
                     beginHttps(input, port);
                     calls.hear(input);
-                    inputs.add(input);
+                    if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
+                        upgrades.receive(message);
+                    } else {
+                        inputs.add(input);
+                    }
                 })) {
+            orchestrators.complete(control);
             calls.sendThrough(control::sendToNewest);
             var publisher = new Publisher(
                     lease, walDirectory, threads, clock, byEtcd -> inputs.add(new Input.Heard(byEtcd)), calls);
@@ -136,6 +145,7 @@ final class AgentProcess {
                         https.consider(state.config());
                         admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
                         around.consider(state, ticker.nanos());
+                        upgrades.consider(state);
                     },
                     own -> decider.ifPresent(thread -> thread.reported(own)));
             var seed = clock.instant().toEpochMilli() ^ config.instance().hashCode();

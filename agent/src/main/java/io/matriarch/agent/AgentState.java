@@ -158,7 +158,8 @@ public record AgentState(
                         .map(AgentReport::instance);
             case Assignment.Follow follow ->
                 follow.leaderReady() ? Optional.of(follow.leader()) : Optional.<InstanceId>empty();
-            case Assignment.Detach _, Assignment.Rest _ -> Optional.<InstanceId>empty();
+            case Assignment.Detach _ -> Optional.<InstanceId>empty();
+            case Assignment.Rest rest -> rest.hold().map(Assignment.Hold::leader);
         });
     }
 
@@ -168,6 +169,9 @@ public record AgentState(
      * @param before what that was a moment ago
      */
     Optional<Long> lastLed(Optional<Long> before, long nowNanos) {
+        if (holdsClients() && leader().equals(Optional.of(config.instance()))) {
+            return Optional.of(nowNanos);
+        }
         if (leader().isEmpty()) {
             return before;
         }
@@ -188,7 +192,7 @@ public record AgentState(
                                         .isEmpty();
                     case Assignment.Follow follow -> !follow.leaderReady();
                     case Assignment.Detach _ -> true;
-                    case Assignment.Rest _ -> false;
+                    case Assignment.Rest _ -> holdsClients();
                 })
                 .isPresent();
     }
@@ -198,7 +202,7 @@ public record AgentState(
      * knows.
      */
     Optional<Boolean> serverAwayAt(long nowNanos) {
-        if (duty.isAt(ServerWork.Stop.class)) {
+        if (duty.isAt(ServerWork.Stop.class) || holdsClients()) {
             return Optional.of(true);
         }
         var soon = nowNanos - server.sinceNanos() < SOON_BACK.toNanos();
@@ -213,7 +217,12 @@ public record AgentState(
 
     /** Whether the instance is to rest. */
     boolean isToRest() {
-        return pledge.assignment().filter(Assignment.Rest.class::isInstance).isPresent();
+        return pledge.assignment().filter(Assignment.Rest.class::isInstance).isPresent()
+                && pledge.hold().isEmpty();
+    }
+
+    private boolean holdsClients() {
+        return pledge.hold().filter(Assignment.Hold::clientsWait).isPresent();
     }
 
     /** Until when the server may accept writes, by the last keepalive or because others vouch for it; empty when neither is known. */

@@ -40,6 +40,8 @@ final class Orders {
             // The shell has passed it to the REST client that waits for it.
             case ToAgent.Replied _ -> {}
             case ToAgent.Reload() -> ServerTasks.requestReconfigure(turn);
+            // The shell hands it to the UpgradeWorker.
+            case ToAgent.Upgrade _ -> {}
             case ToAgent.RequestReport() -> Reporting.requested(turn);
             case ToAgent.FindDrift(var question) -> turn.act(new Action.FindDrift(channel, question));
             case ToAgent.Retire(var onlyIfIdle) -> {
@@ -101,6 +103,9 @@ final class Orders {
             RepairProgress.reset(turn);
             ServerTasks.abandonFitCheck(turn);
             ServerNews.reassigned(turn);
+        }
+        if (turn.pledge.hold().isPresent() && !(assignment instanceof Assignment.Rest)) {
+            ServerNews.changedByHand(turn);
         }
         PersistentState.accept(turn, assignment);
     }

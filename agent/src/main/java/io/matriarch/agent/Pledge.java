@@ -79,6 +79,10 @@ public record Pledge(
         return outcomes.stream().anyMatch(outcome -> outcome.operation().equals(operation));
     }
 
+    Optional<Assignment.Hold> hold() {
+        return assignment.flatMap(goal -> goal instanceof Assignment.Rest rest ? rest.hold() : Optional.empty());
+    }
+
     boolean isToLead() {
         return assignment.filter(goal -> goal instanceof Assignment.Lead).isPresent();
     }

@@ -15,7 +15,7 @@ abstract class OperationCommand extends ChangeCommand {
             paramLabel = "DURATION",
             converter = Durations.class,
             description =
-                    "Maximum time to wait, e.g. 90s (default: 2m; 2h for a rolling restart or an upgrade, 24h for backup, 48h for restore). The operation continues on the server.")
+                    "Maximum time to wait, e.g. 90s (default: 2m; 2h for a rolling restart or a minor upgrade, 24h for backup or a major upgrade, 48h for restore). The operation continues on the server.")
     private @Nullable Duration timeout;
 
     @Option(names = "--no-wait", description = "Start the operation and return without waiting.")

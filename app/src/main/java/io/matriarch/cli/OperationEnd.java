@@ -35,6 +35,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -78,6 +82,9 @@ sealed interface OperationEnd {
             case SwitchoverAbandoned e -> failed(operation, e.operation(), e.reason());
             case InstanceTaskCompleted e -> done(operation, e.operation());
             case InstanceTaskFailed e -> failed(operation, e.operation(), e.reason());
+            case MajorUpgradeEnded e ->
+                e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
+            case MajorUpgradeStarted _, MajorUpgradeStepEnded _, MajorUpgradeAdvanced _ -> Optional.empty();
             case RolloutCompleted e -> done(operation, e.operation());
             case RolloutAbandoned e -> failed(operation, e.operation(), e.reason());
             case PasswordRotationCompleted e -> done(operation, e.operation());

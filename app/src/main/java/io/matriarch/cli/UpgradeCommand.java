@@ -11,15 +11,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "upgrade",
-        description = "Restart a cluster into the minor version of PostgreSQL that is installed on its hosts.",
+        description =
+                "Upgrade PostgreSQL: to the minor version that is installed on the hosts, or with --to to a major version.",
         footer = {
             "",
             "Examples:",
             "  matriarch upgrade pg-test --dry-run",
             "  matriarch upgrade pg-test",
             "  matriarch upgrade pg-test --at 2027-01-31T02:00+01:00",
+            "  matriarch upgrade pg-test --to 18 --dry-run",
+            "  matriarch upgrade pg-test --to 18",
+            "  matriarch upgrade pg-test --confirm",
             "",
             "Install the new packages on all hosts first. The standbys are restarted one at a time, then the primary after a switchover.",
+            "With --to, writes wait for pg_upgrade instead, and one standby stays on the old version until --confirm or --rollback.",
             MaintenanceOutput.JSON_HELP
         })
 final class UpgradeCommand extends OperationCommand {
@@ -30,6 +35,9 @@ final class UpgradeCommand extends OperationCommand {
 
     @Mixin
     private final MaintenanceOptions options = new MaintenanceOptions();
+
+    @Mixin
+    private final MajorUpgradeOptions major = new MajorUpgradeOptions();
 
     UpgradeCommand(Shell shell) {
         super(shell);
@@ -42,6 +50,9 @@ final class UpgradeCommand extends OperationCommand {
 
     @Override
     boolean previews(ServerClient server) {
+        if (major.isGiven()) {
+            return false;
+        }
         if (options.isDryRun()) {
             output().orElseThrow().plan(begin(server));
         }
@@ -56,11 +67,14 @@ final class UpgradeCommand extends OperationCommand {
 
     @Override
     Duration patience() {
-        return RestartCommand.FOR_ALL_INSTANCES;
+        return major.isGiven() ? MajorUpgradeOptions.TIMEOUT : RestartCommand.FOR_ALL_INSTANCES;
     }
 
     @Override
     AnswerBody begin(ServerClient server) {
+        if (major.isGiven()) {
+            return major.begin(server, cluster, options);
+        }
         var body = new MinorUpgradeRequest(options.at(), Optional.of(options.isDryRun()));
         return server.post(Paths.cluster(cluster) + "/minor-upgrade", body, AnswerBody.class);
     }

@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
@@ -27,6 +28,7 @@ public final class AgentReactions {
                 && state.leader().isPresent()
                 && !state.isOutdated()
                 && state.handover().isEmpty()
+                && !MajorUpgrade.isOffline(state)
                 && state.change()
                         .filter(change -> change instanceof LeadershipChange.Failover failover
                                 && failover.restored().isPresent())

@@ -41,6 +41,10 @@ public final class Assignments {
         if (isLeaving(id)) {
             return Optional.of(new Assignment.Rest(state.epoch()));
         }
+        var upgrading = UpgradeOrders.assignment(state, id);
+        if (upgrading.isPresent()) {
+            return upgrading;
+        }
         return state.change()
                 .map(change -> during(change, id))
                 .orElseGet(() -> state.leader().map(leader -> steadily(leader, id)));

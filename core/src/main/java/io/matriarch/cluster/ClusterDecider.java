@@ -71,6 +71,10 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
+        var upgrading = MajorUpgradeDecider.refusal(state, command);
+        if (upgrading.isPresent()) {
+            return refused(upgrading.get());
+        }
         if (HandoverCommands.decides(state, command)) {
             return HandoverCommands.decide(state, command, now, ids);
         }
@@ -122,6 +126,7 @@ public final class ClusterDecider {
                 state.isLedBy(c.instance())
                         ? refused(new Refusal.LeadsTheCluster(c.instance()))
                         : startTask(c.instance(), TaskKind.REINIT);
+            case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(state, c.request(), seen, now, ids);
             case ClusterCommand.Backup c -> backup(c.type());
             case ClusterCommand.Restore c -> restore(c);
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);

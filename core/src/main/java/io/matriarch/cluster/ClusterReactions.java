@@ -13,6 +13,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.BootstrapStarted;
@@ -69,6 +70,7 @@ public final class ClusterReactions {
             case LEAVING -> RemovalProgress.react(state, seen, now);
             case MANAGED ->
                 AdoptionProgress.react(state, seen, now)
+                        .or(() -> MajorUpgradeProgress.react(state, seen, now, ids))
                         .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).react());
         };
     }
@@ -82,6 +84,7 @@ public final class ClusterReactions {
     static boolean isCalm(ClusterState state) {
         return state.lifecycle() == Lifecycle.MANAGED
                 && !state.isOutdated()
+                && !MajorUpgrade.isOffline(state)
                 && state.leader().isPresent()
                 && state.change().isEmpty()
                 && state.suspicion().isEmpty();

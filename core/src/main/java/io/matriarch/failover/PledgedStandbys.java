@@ -207,6 +207,9 @@ public final class PledgedStandbys {
         if (instance.flatMap(InstanceState::task).isPresent()) {
             return Optional.of("has a task in progress");
         }
+        if (state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isPresent()) {
+            return Optional.of("is kept stopped by a major upgrade");
+        }
         return isStandby(seen.node(id)) ? Optional.empty() : Optional.of("its PostgreSQL is not a standby");
     }
 

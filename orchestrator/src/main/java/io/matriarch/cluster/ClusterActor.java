@@ -411,6 +411,17 @@ public final class ClusterActor
                                 n.instance(),
                                 n.offered(),
                                 n.accepted());
+            case NodeNews.Upgrade(var from, var message) -> {
+                crew.upgrades().forward(state, from, message);
+                var answered = UpgradeOrders.event(state, from, message, clock.instant()).stream()
+                        .toList();
+                if (!answered.isEmpty() && mayReact(state)) {
+                    return Effect()
+                            .persist(answered)
+                            .thenRun((ClusterState next) -> onPersisted(answered))
+                            .thenNoReply();
+                }
+            }
             // Of its link and of what the agent says to orders the supervisor has told the log.
             case NodeNews.Attached _, NodeNews.Detached _, NodeNews.Rejected _ -> {}
             case NodeNews.Reported _, NodeNews.Progress _ -> {}

@@ -63,6 +63,11 @@ final class Crew {
 
     private final Map<InstanceId, Instant> reminded = new TreeMap<>();
 
+    private final UpgradeRelay upgrades = new UpgradeRelay((id, message) -> {
+        if (supervises(id)) {
+            tell(id, new NodeSupervisor.Relay(message));
+        }
+    });
     private @Nullable ClusterState directed;
     private int spawned;
 
@@ -97,6 +102,7 @@ final class Crew {
             case UNKNOWN, REMOVED -> {}
         }
         state.rollout().ifPresent(rollout -> remind(seen, rollout, now));
+        upgrades.direct(state, now);
         Appeals.messages(state, seen).forEach(this::relay);
     }
 
@@ -278,6 +284,10 @@ final class Crew {
     void remindOfDeclaration() {
         profiles.clear();
         directed = null;
+    }
+
+    UpgradeRelay upgrades() {
+        return upgrades;
     }
 
     boolean supervises(InstanceId id) {

@@ -12,6 +12,7 @@ import io.matriarch.lease.WatchRule;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -272,6 +273,12 @@ final class DeciderKey {
 
     /** Whether agents may be told of the leader change in {@code state}: etcd has reserved its epoch for it. */
     boolean isReserved(ClusterState state) {
+        if (MajorUpgrade.isOffline(state)) {
+            // From then on agents decide nothing.
+            return stored.filter(MajorUpgrade::isOffline)
+                    .map(ClusterState::epoch)
+                    .equals(Optional.of(state.epoch()));
+        }
         return state.change().isEmpty()
                 || DecisionImport.isSameChange(state.change().get(), stored.flatMap(ClusterState::change));
     }

@@ -25,6 +25,7 @@ final class Sightings {
             case NodeNews.Detached n -> seen.with(id, node -> node.detached(now, hostAnswers(n.reach()), n.why()));
             case NodeNews.Progress n -> seen.with(id, node -> node.doing(n.step()));
             case NodeNews.StaleEpoch n -> seen;
+            case NodeNews.Upgrade n -> seen;
             case NodeNews.Rejected n -> seen;
             case NodeNews.Requested n -> seen;
             case NodeNews.FenceEnded n -> fenceEnded(seen, id, n.outcome(), now);

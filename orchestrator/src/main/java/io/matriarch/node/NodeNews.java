@@ -8,6 +8,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -43,6 +44,9 @@ public sealed interface NodeNews {
      * @param toAgent sends to that agent, from any thread
      */
     record Requested(InstanceId instance, FromAgent.Requested message, Consumer<ToAgent> toAgent) implements NodeNews {}
+
+    /** The agent has said something about a major upgrade. */
+    record Upgrade(InstanceId instance, UpgradeMessage message) implements NodeNews {}
 
     /** The one answer to {@link NodeSupervisor.Fence}. */
     record FenceEnded(InstanceId instance, FenceOutcome outcome) implements NodeNews {}

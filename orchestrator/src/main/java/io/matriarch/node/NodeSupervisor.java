@@ -350,6 +350,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             }
             case FromAgent.StaleEpoch(var offered, var accepted) ->
                 parent.accept(new NodeNews.StaleEpoch(instance(), offered, accepted));
+            case FromAgent.Upgrade(var said) -> parent.accept(new NodeNews.Upgrade(instance(), said));
             case FromAgent.DriftFound(var question, var drift) ->
                 Optional.ofNullable(asking.remove(question)).ifPresent(replyTo -> replyTo.tell(drift));
             case FromAgent.Rejected(var operation, var reason) -> {

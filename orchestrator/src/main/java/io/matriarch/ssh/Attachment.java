@@ -286,6 +286,7 @@ record Attachment(
                         Inbound.Said(FromAgent.StaleEpoch _),
                         Inbound.Said(FromAgent.Rejected _),
                         Inbound.Said(FromAgent.Requested _),
+                        Inbound.Said(FromAgent.Upgrade _),
                         Inbound.Said(FromAgent.DriftFound _) -> {}
                 case Inbound.Ended(var why) -> {
                     channel.close();

@@ -37,6 +37,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -168,6 +172,10 @@ public final class EventSentences {
             case ScheduleSkipped e ->
                 "the scheduled %s is skipped: %s".formatted(e.what().words(), e.reason());
             case InstanceReloadOrdered e -> "reloading the configuration of %s".formatted(e.instance());
+            case MajorUpgradeStarted e -> MajorUpgradeSentences.started(e);
+            case MajorUpgradeStepEnded e -> MajorUpgradeSentences.stepEnded(e);
+            case MajorUpgradeAdvanced e -> "major upgrade: " + e.summary();
+            case MajorUpgradeEnded e -> e.summary();
             case PasswordRotationStarted e ->
                 "rotating the passwords of %s%s"
                         .formatted(
@@ -224,6 +232,8 @@ public final class EventSentences {
             case RevocationStarted e -> details(e.evidence(), List.of());
             case FailoverStarted e -> details(e.evidence(), e.candidates());
             case SwitchoverStarted e -> details(List.of(), e.candidates());
+            case MajorUpgradeStepEnded e -> MajorUpgradeSentences.details(e);
+            case MajorUpgradeStarted _, MajorUpgradeAdvanced _, MajorUpgradeEnded _ -> List.of();
             case ClusterRegistered e -> List.of();
             case ClusterReconfigured e -> List.of();
             case InstanceAdded e -> List.of();

@@ -42,6 +42,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -93,6 +97,11 @@ import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.protocol.spec.ServerVersion;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradePlan;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import io.matriarch.protocol.upgrade.UpgradedData;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -229,6 +238,31 @@ public final class SampleEvents {
                         "it is paused",
                         at(31)),
                 new InstanceReloadOrdered(TWO, at(31)),
+                new MajorUpgradeStarted(
+                        operation(30), new UpgradePlan(15, 18, ONE, Optional.of(THREE), false, true), at(31)),
+                new MajorUpgradeStepEnded(
+                        operation(30),
+                        ONE,
+                        new StepResult(
+                                UpgradeStep.UPGRADE,
+                                Optional.of("no space"),
+                                List.of("a note"),
+                                List.of("feed (logical)"),
+                                Optional.of(new UpgradedData(
+                                        new SystemIdentifier("18"), Lsn.parse("0/3000028"), 4_096, "00ff"))),
+                        at(31)),
+                new MajorUpgradeAdvanced(
+                        operation(30),
+                        UpgradePhase.CLOSING,
+                        FIRST,
+                        new java.util.TreeSet<>(),
+                        new TreeMap<>(),
+                        "the check has failed",
+                        Optional.of(Lsn.parse("0/30000A0")),
+                        Optional.of("no space"),
+                        Optional.empty(),
+                        at(31)),
+                new MajorUpgradeEnded(operation(30), false, "the upgrade was refused", at(31)),
                 new PasswordRotationStarted(
                         operation(20),
                         List.of(new RoleName("postgres"), new RoleName("replicator")),

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 final class DataReplacement {
 
     private static final String NEW = ".new-";
-    private static final String REPLACED = ".replaced-";
+    static final String REPLACED = ".replaced-";
     private static final String UNUSABLE = ".unusable-";
     private static final String BEFORE_RESTORE = ".before-restore-";
 
@@ -117,7 +117,14 @@ final class DataReplacement {
 
     private List<Path> others() throws IOException {
         var others = new ArrayList<Path>();
-        for (var infix : List.of(NEW, REPLACED, UNUSABLE, BEFORE_RESTORE, RestoredData.MADE, RestoredData.BEING_MADE)) {
+        for (var infix : List.of(
+                NEW,
+                REPLACED,
+                UNUSABLE,
+                BEFORE_RESTORE,
+                RestoredData.MADE,
+                RestoredData.BEING_MADE,
+                UpgradeDirectories.INFIX)) {
             others.addAll(ServerFiles.siblings(data, infix));
         }
         return others;

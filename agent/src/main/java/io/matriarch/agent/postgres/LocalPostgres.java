@@ -70,6 +70,7 @@ public final class LocalPostgres implements PostgresServer {
     private final Canaries canaries;
     private final ServerLog log;
     private final UserSlots slots;
+    private final UpgradeSteps upgrade;
     private final DeclaredParameters parameters;
     private final PendingParameters pending = new PendingParameters();
     private final InstalledVersion installed;
@@ -141,6 +142,7 @@ public final class LocalPostgres implements PostgresServer {
                 ticker);
         provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
+        upgrade = new LocalUpgrade(home, account, waiting, this::wasReplaced);
         observing = new Sql(() -> superuser(), ticker);
         Thread.startVirtualThread(() -> {
             Signal.prepare();
@@ -174,6 +176,11 @@ public final class LocalPostgres implements PostgresServer {
             }
             return outcome;
         });
+    }
+
+    @Override
+    public UpgradeSteps upgrade() {
+        return upgrade;
     }
 
     private void wasReplaced() throws IOException {

@@ -353,6 +353,11 @@ public interface PostgresServer extends AutoCloseable {
         }
     }
 
+    /** The steps of a major upgrade. */
+    default UpgradeSteps upgrade() {
+        return UpgradeSteps.NONE;
+    }
+
     /** Directories and programs of one server, below {@code <base>/<instance>} unless {@link DataLocation} says otherwise. */
     record Home(Path directory, Path data, Path sockets, Path logs, Path quarantine, List<String> binDirectories) {
 

@@ -63,6 +63,11 @@ record Programs(Path directory, int major) {
         var candidates = new ArrayList<Programs>();
         for (var directory : declared) {
             at(Path.of(directory)).ifPresent(candidates::add);
+            // After a major upgrade: /usr/lib/postgresql/18/bin beside the declared /usr/lib/postgresql/15/bin.
+            major.map(version -> directory.replaceFirst("(?<=/|/pgsql-)\\d{2}(?=/bin/?$)", version.toString()))
+                    .filter(other -> !other.equals(directory))
+                    .flatMap(other -> at(Path.of(other)))
+                    .ifPresent(candidates::add);
         }
         if (declared.isEmpty()) {
             ROOTS.forEach(root -> candidates.addAll(below(root)));

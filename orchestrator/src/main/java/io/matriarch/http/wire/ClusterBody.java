@@ -62,7 +62,13 @@ public record ClusterBody(
         var change = state.change().stream().map(OperationBody::of);
         var tasks = state.instances().values().stream().flatMap(ClusterBody::tasks);
         var removal = state.removal().stream().map(OperationBody::of);
-        return Stream.of(change, tasks, removal, state.handover().stream().map(OperationBody::of))
+        var upgrade = state.majorUpgrade().flatMap(OperationBody::of).stream();
+        return Stream.of(
+                        change,
+                        upgrade,
+                        tasks,
+                        removal,
+                        state.handover().stream().map(OperationBody::of))
                 .flatMap(operations -> operations)
                 .toList();
     }

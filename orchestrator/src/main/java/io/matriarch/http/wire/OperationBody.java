@@ -3,8 +3,10 @@ package io.matriarch.http.wire;
 import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -35,6 +37,13 @@ public record OperationBody(String id, String kind, Optional<String> instance, I
     static OperationBody of(Handover handover) {
         return new OperationBody(
                 handover.operation().value(), handover.kind().word(), Optional.empty(), handover.startedAt());
+    }
+
+    /** Once it has ended, only while it waits for the operator. */
+    static Optional<OperationBody> of(MajorUpgrade upgrade) {
+        var kind = upgrade.phase() == UpgradePhase.UNCONFIRMED ? "major-upgrade-unconfirmed" : "major-upgrade";
+        return Optional.of(new OperationBody(upgrade.operation().value(), kind, Optional.empty(), upgrade.since()))
+                .filter(_ -> upgrade.phase() != UpgradePhase.CLOSING);
     }
 
     static OperationBody of(Removal removal) {

@@ -25,6 +25,7 @@ import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.Scene;
 import java.time.Instant;
 import java.util.List;
@@ -65,6 +66,8 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Failover(Optional.empty(), true),
                 new ClusterCommand.Pause(),
                 new ClusterCommand.Resume(),
+                new ClusterCommand.UpgradeMajor(
+                        new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
                 new ClusterCommand.Rotate(),
                 new ClusterCommand.Restart(instance(1)),
                 new ClusterCommand.Maintain(

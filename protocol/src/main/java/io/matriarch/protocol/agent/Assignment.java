@@ -248,5 +248,21 @@ public sealed interface Assignment {
     record Detach(Epoch epoch) implements Assignment {}
 
     /** Have PostgreSQL stopped and the lease given back; the data stays. */
-    record Rest(Epoch epoch) implements Assignment {}
+    record Rest(
+            Epoch epoch,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Hold> hold) implements Assignment {
+
+        /** Of an instance that leaves: its sidecars stop too. */
+        public Rest(Epoch epoch) {
+            this(epoch, Optional.empty());
+        }
+    }
+
+    /**
+     * A rest during a major upgrade: the sidecars run on, and the data directory may be replaced meanwhile.
+     *
+     * @param leader to whose pooler clients of the primary are sent
+     * @param clientsWait whether the poolers hold their clients
+     */
+    record Hold(InstanceId leader, boolean clientsWait) {}
 }

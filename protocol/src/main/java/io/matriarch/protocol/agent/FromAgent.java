@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 
 /** What the agent says. */
@@ -13,6 +14,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = FromAgent.Welcome.class, name = "welcome"),
     @JsonSubTypes.Type(value = FromAgent.Reported.class, name = "report"),
     @JsonSubTypes.Type(value = FromAgent.StaleEpoch.class, name = "stale-epoch"),
+    @JsonSubTypes.Type(value = FromAgent.Upgrade.class, name = "upgrade"),
     @JsonSubTypes.Type(value = FromAgent.Rejected.class, name = "rejected"),
     @JsonSubTypes.Type(value = FromAgent.Requested.class, name = "requested"),
     @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found")
@@ -27,6 +29,9 @@ public sealed interface FromAgent {
 
     /** Something of a lower epoch than the agent has accepted was refused. */
     record StaleEpoch(Epoch offered, Epoch accepted) implements FromAgent {}
+
+    /** About a major upgrade. */
+    record Upgrade(UpgradeMessage message) implements FromAgent {}
 
     /** A message was not understood or work was refused, and why. */
     record Rejected(java.util.Optional<OperationId> operation, String reason) implements FromAgent {}

@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.Replied.class, name = "replied"),
     @JsonSubTypes.Type(value = ToAgent.Reload.class, name = "reload"),
     @JsonSubTypes.Type(value = ToAgent.RequestReport.class, name = "request-report"),
+    @JsonSubTypes.Type(value = ToAgent.Upgrade.class, name = "upgrade"),
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
 })
@@ -84,6 +86,9 @@ public sealed interface ToAgent {
 
     /** Write the server's configuration again and reload it. Sent only to an agent that has requested it. */
     record Reload() implements ToAgent {}
+
+    /** About a major upgrade. */
+    record Upgrade(UpgradeMessage message) implements ToAgent {}
 
     /** Look now and report at once. */
     record RequestReport() implements ToAgent {}

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  * @param rotation the last change of the system passwords
  * @param schedules absent if no operation is scheduled
  * @param handover the adoption or release in progress
+ * @param majorUpgrade set from the first check of a major upgrade until its cleanup
  */
 public record ClusterState(
         ClusterName name,
@@ -65,9 +66,10 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade) {
 
-    /** One without scheduled operations. */
+    /** One without scheduled operations or a major upgrade. */
     public ClusterState(
             ClusterName name,
             Lifecycle lifecycle,
@@ -112,6 +114,7 @@ public record ClusterState(
                 adoption,
                 imported,
                 rotation,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -272,7 +275,7 @@ public record ClusterState(
 
     /** The state after {@code event}: the one fold of the system. */
     public ClusterState evolve(ClusterEvent event) {
-        return TimelineNumbers.after(this, event, Evolution.of(this, event));
+        return MajorUpgradeEvolution.after(event, TimelineNumbers.after(this, event, Evolution.of(this, event)));
     }
 
     /** The instance with that id, when it belongs to the cluster. */
@@ -345,6 +348,7 @@ public record ClusterState(
                         change.map(LeadershipChange::lastStepAt),
                         suspicion.map(Suspicion::since),
                         rollout.map(Rollout::lastStepAt),
+                        majorUpgrade.map(MajorUpgrade::since),
                         rotation.flatMap(PasswordRotation::runningSince),
                         removal.map(Removal::startedAt))
                 .flatMap(Optional::stream);

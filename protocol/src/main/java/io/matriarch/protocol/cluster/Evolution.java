@@ -35,6 +35,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -152,6 +156,10 @@ final class Evolution {
             case InstanceTaskCompleted e -> endTask(state, e.instance(), e.operation());
             case InstanceTaskFailed e ->
                 endTask(withFailure(state, e.operation(), e.reason()), e.instance(), e.operation());
+            case MajorUpgradeStarted e -> MajorUpgradeEvolution.onStarted(state, e);
+            case MajorUpgradeStepEnded e -> MajorUpgradeEvolution.onStepEnded(state, e);
+            case MajorUpgradeAdvanced e -> MajorUpgradeEvolution.onAdvanced(state, e);
+            case MajorUpgradeEnded e -> state;
             case RolloutStarted e -> state.but().begin(Rollout.begun(e)).build();
             case ScheduleCreated e ->
                 state.but()

@@ -36,6 +36,7 @@ final class StateBuilder {
     private StandbySet standbys;
     private Optional<Rollout> rollout;
     private final List<Schedule> schedules;
+    private Optional<MajorUpgrade> majorUpgrade;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
@@ -61,6 +62,7 @@ final class StateBuilder {
         standbys = from.standbys();
         rollout = from.rollout();
         schedules = new ArrayList<>(from.scheduled());
+        majorUpgrade = from.majorUpgrade();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
@@ -198,6 +200,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder majorUpgrade(Optional<MajorUpgrade> next) {
+        majorUpgrade = next;
+        return this;
+    }
+
     StateBuilder endRollout() {
         rollout = Optional.empty();
         return this;
@@ -280,6 +287,7 @@ final class StateBuilder {
                 imported,
                 rotation,
                 Optional.of(schedules),
-                handover);
+                handover,
+                majorUpgrade);
     }
 }

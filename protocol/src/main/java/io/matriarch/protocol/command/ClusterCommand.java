@@ -8,6 +8,7 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -32,6 +33,7 @@ public sealed interface ClusterCommand {
             case CancelSchedule c -> "cancel-schedule";
             case AbortRestart c -> "abort-restart";
             case Unsupported c -> c.name();
+            case UpgradeMajor c -> "major-upgrade";
             case Reinit c -> "reinit";
             case Backup c -> "backup";
             case Restore c -> "restore";
@@ -110,6 +112,9 @@ public sealed interface ClusterCommand {
 
     /** Replace a replica's data directory by a fresh copy of the leader's. */
     record Reinit(InstanceId instance) implements ClusterCommand {}
+
+    /** Start, confirm or roll back a major upgrade. */
+    record UpgradeMajor(UpgradeRequest request) implements ClusterCommand {}
 
     /** Take a backup of the leader. */
     record Backup(BackupType type) implements ClusterCommand {}

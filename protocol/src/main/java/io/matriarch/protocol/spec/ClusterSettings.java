@@ -244,6 +244,28 @@ public record ClusterSettings(
                 named);
     }
 
+    /** These settings after a major upgrade. */
+    public ClusterSettings withMajorVersion(int major) {
+        return new ClusterSettings(
+                rto,
+                rpoBytes,
+                namespace,
+                port,
+                restPort,
+                Optional.of(major),
+                checksums,
+                encoding,
+                locale,
+                parameters,
+                roles,
+                databases,
+                etcdEndpoints,
+                periphery,
+                interior,
+                safeguard,
+                named);
+    }
+
     /** These settings with other parameters of PostgreSQL. */
     public ClusterSettings withParameters(SortedMap<String, String> others) {
         return new ClusterSettings(

@@ -23,6 +23,9 @@ import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.spec.RoleSpec;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -66,6 +69,7 @@ class AgentMessagesTest {
                         new ToAgent.RequestReport(),
                         new ToAgent.Reload(),
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
+                        new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
                         new ToAgent.FindDrift(7),
                         new ToAgent.Retire(true)),
                 Arrays.stream(ToAgent.Work.values())
@@ -100,6 +104,8 @@ class AgentMessagesTest {
                 new FromAgent.Requested(4, new RestRequest.Reinitialize(), Optional.empty()),
                 new FromAgent.Rejected(Optional.of(OPERATION), "a primary is never cloned"),
                 new FromAgent.Rejected(Optional.empty(), "not understood"),
+                new FromAgent.Upgrade(
+                        new UpgradeMessage.Answer(OPERATION, StepResult.failed(UpgradeStep.LINK, "no space"))),
                 new FromAgent.DriftFound(
                         7, new DriftReport(List.of("role app: CREATE ROLE"), Optional.of("no answer"))));
     }

@@ -37,6 +37,10 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -72,6 +76,10 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradePlan;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -253,6 +261,28 @@ final class RandomEvents {
                         List.of(),
                         d.at());
             case 41 -> new AgentDecisionsImported(d.id(), new LogPosition(d.second(), 1), 2, d.at(), d.at());
+            case 54 ->
+                new MajorUpgradeStarted(
+                        d.operationId(),
+                        new UpgradePlan(15, 18, d.id(), Optional.of(d.otherId()), false, false),
+                        d.at());
+            case 55 ->
+                new MajorUpgradeStepEnded(
+                        d.operationId(), d.id(), StepResult.done(UpgradeStep.CHECK, List.of()), d.at());
+            case 56 ->
+                new MajorUpgradeAdvanced(
+                        d.operationId(),
+                        List.of(UpgradePhase.values()).get(d.second() % UpgradePhase.values().length),
+                        d.epochOf(),
+                        new java.util.TreeSet<>(List.of(d.otherId())),
+                        new java.util.TreeMap<>(),
+                        "goes on",
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(
+                                new MajorUpgradeAdvanced.Primary(d.id(), new SystemIdentifier("18"), 18, d.timeline())),
+                        d.at());
+            case 57 -> new MajorUpgradeEnded(d.operationId(), true, "done", d.at());
             case 42 ->
                 new PasswordRotationStarted(
                         d.operationId(), List.of(new RoleName("postgres")), Optional.empty(), d.at());

@@ -124,6 +124,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.AbortRestart _,
                     ClusterCommand.Unsupported _,
                     ClusterCommand.Maintain _,
+                    ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.Resume _,
                     ClusterCommand.Reinit _,

@@ -75,7 +75,12 @@ final class StandInAgent {
                 channel.accept(new FromAgent.DriftFound(question, DriftReport.NONE));
             case ToAgent.Perform task ->
                 channel.accept(new FromAgent.Rejected(Optional.of(task.operation()), "a stand-in performs no tasks"));
-            case ToAgent.Consider _, ToAgent.Replied _, ToAgent.Reload _, ToAgent.Confirm _, ToAgent.Retire _ -> {}
+            case ToAgent.Consider _,
+                    ToAgent.Replied _,
+                    ToAgent.Reload _,
+                    ToAgent.Confirm _,
+                    ToAgent.Upgrade _,
+                    ToAgent.Retire _ -> {}
         }
     }
 

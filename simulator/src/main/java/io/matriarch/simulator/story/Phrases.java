@@ -136,6 +136,7 @@ final class Phrases {
                     ToAgent.RequestReport _,
                     ToAgent.Replied _,
                     ToAgent.Reload _,
+                    ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
                     ToAgent.Consider _,
                     ToAgent.Confirm _ -> Optional.empty();
@@ -171,6 +172,7 @@ final class Phrases {
                     ClusterCommand.AbortRestart _,
                     ClusterCommand.Unsupported _,
                     ClusterCommand.Maintain _,
+                    ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.Resume _ -> command.word();
         };

@@ -1,0 +1,313 @@
+package io.matriarch.agent.postgres;
+
+import akka.stream.javadsl.Source;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
+import io.matriarch.protocol.upgrade.UpgradedData;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps of a major upgrade on this machine (docs/major-upgrade.md). */
+final class LocalUpgrade implements UpgradeSteps {
+
+    /** In Base64 it stays well below the limit of a line on the control channel. */
+    private static final int CHUNK_BYTES = 384 << 10;
+
+    private static final int FIRST_KEEPING_STATISTICS = 18;
+
+    /** Told after another data directory may have taken the place of the one before. */
+    @FunctionalInterface
+    interface Replacement {
+        void happened() throws IOException;
+    }
+
+    private final PostgresServer.Home home;
+    private final OsAccount account;
+    private final ServerFiles files;
+    private final Waiting waiting;
+    private final Replacement replacement;
+
+    LocalUpgrade(PostgresServer.Home home, OsAccount account, Waiting waiting, Replacement replacement) {
+        this.home = home;
+        this.account = account;
+        this.files = new ServerFiles(account);
+        this.waiting = waiting;
+        this.replacement = replacement;
+    }
+
+    @Override
+    public byte[] chunk(OperationId upgrade, long offset) {
+        try (var in = Files.newInputStream(directories(upgrade).archive())) {
+            in.skipNBytes(offset);
+            return in.readNBytes(CHUNK_BYTES);
+        } catch (IOException gone) {
+            return new byte[0];
+        }
+    }
+
+    private UpgradeDirectories directories(OperationId upgrade) {
+        return new UpgradeDirectories(home.data(), upgrade, files, waiting);
+    }
+
+    @Override
+    public StepResult run(UpgradeMessage.Order order, ServerSettings settings, Source archive) {
+        try {
+            var step = new Step(order, settings, directories(order.upgrade()));
+            if (!order.step().needsStoppedServer()) {
+                return step.run(archive);
+            }
+            step.directories.requireStopped();
+            step.directories.endPrograms();
+            try {
+                return step.run(archive);
+            } finally {
+                replacement.happened();
+            }
+        } catch (IOException | UncheckedIOException failure) {
+            var why = failure.getClass() == IOException.class ? failure.getMessage() : failure.toString();
+            return StepResult.failed(order.step(), String.valueOf(why));
+        }
+    }
+
+    private final class Step {
+        private final UpgradeMessage.Order order;
+        private final ServerSettings settings;
+        private final UpgradeDirectories directories;
+        private final UpgradeQueries queries;
+
+        Step(UpgradeMessage.Order order, ServerSettings settings, UpgradeDirectories directories) {
+            this.order = order;
+            this.settings = settings;
+            this.directories = directories;
+            this.queries = new UpgradeQueries(home, settings, waiting.ticker());
+        }
+
+        StepResult run(Source archive) throws IOException {
+            return switch (order.step()) {
+                case CHECK -> check();
+                case REHEARSE ->
+                    rehearsal().rehearse(serverSockets(), order.upgrade().value());
+                case UPGRADE -> upgrade();
+                case VERIFY -> verify();
+                case LINK -> link(archive);
+                case DISCARD -> discard();
+                case UNDO -> undo();
+                case SET_ASIDE -> setAside();
+                case ANALYZE -> analyze();
+                case EXTENSIONS -> updateExtensions();
+                case CLEAN -> clean();
+            };
+        }
+
+        private StepResult check() throws IOException {
+            if (!directories.hasVersion(order.from())) {
+                throw new IOException(
+                        "%s is not a data directory of PostgreSQL %s".formatted(home.data(), order.from()));
+            }
+            if (!files.mayRename(home.data()) || !Files.exists(home.data().resolve("postgresql.conf"))) {
+                throw new IOException(
+                        "%s must contain postgresql.conf, be neither a mount point nor a link, and lie in a directory that %s can write to"
+                                .formatted(home.data(), account.name()));
+            }
+            try {
+                return rehearsal().check();
+            } finally {
+                files.deleteTree(directories.work());
+            }
+        }
+
+        private StepResult upgrade() throws IOException {
+            if (Files.exists(directories.old())) {
+                throw new IOException("the agent was restarted during the step");
+            }
+            var programs = programs();
+            var last = programs.control(home.data());
+            if (!last.wasPrimaryAtShutdown()) {
+                throw new IOException("the primary was not shut down cleanly: pg_control says " + last.state());
+            }
+            directories.retireData();
+            programs.upgrade();
+            var archive = directories.archive();
+            UpgradeArchive.write(directories.old(), directories.fresh(), archive);
+            install(programs);
+            var made = new UpgradedData(
+                    programs.control(home.data()).system(),
+                    last.checkpoint(),
+                    Files.size(archive),
+                    UpgradeArchive.sha256(archive));
+            return new StepResult(order.step(), Optional.empty(), List.of(), List.of(), Optional.of(made));
+        }
+
+        private void install(UpgradePrograms programs) throws IOException {
+            programs.sync(directories.fresh());
+            directories.carryOverFiles();
+            directories.install();
+        }
+
+        /** The relation files of a standby that has stopped anywhere else differ from the primary's, and nothing would notice later. */
+        private StepResult verify() throws IOException {
+            var own = programs().control(home.data());
+            var wanted = upgraded().checkpoint();
+            if (!own.isCleanlyShutDown() || !own.checkpoint().equals(wanted)) {
+                throw new IOException("its latest checkpoint is at %s (%s), the primary's at %s"
+                        .formatted(own.checkpoint(), own.state(), wanted));
+            }
+            return done();
+        }
+
+        private StepResult link(Source source) throws IOException {
+            if (directories.hasVersion(order.to())) {
+                return done();
+            }
+            directories.restoreOld();
+            verify();
+            fetch(source);
+            directories.retireData();
+            var fresh = directories.fresh();
+            files.directory(fresh);
+            // By it a half-made directory is deleted together with its files in tablespaces.
+            files.write(fresh.resolve("PG_VERSION"), order.to() + "\n");
+            var wal = new WalVolume(files).create(settings, order.upgrade().value());
+            if (wal.isPresent()) {
+                files.link(fresh.resolve("pg_wal"), wal.get());
+            }
+            files.directory(fresh.resolve("pg_tblspc"));
+            for (var tablespace : Tablespaces.links(directories.old()).entrySet()) {
+                files.link(
+                        fresh.resolve("pg_tblspc").resolve(tablespace.getKey().getFileName()), tablespace.getValue());
+            }
+            UpgradeArchive.apply(directories.archive(), directories.old(), fresh, files, account);
+            install(programs());
+            return done();
+        }
+
+        private void fetch(Source source) throws IOException {
+            var wanted = upgraded();
+            try (var out = Files.newOutputStream(directories.archive())) {
+                var offset = 0L;
+                while (offset < wanted.archiveBytes()) {
+                    var chunk = source.from(offset);
+                    if (chunk.length == 0) {
+                        throw new IOException("the instance that ran pg_upgrade no longer has the new files");
+                    }
+                    out.write(chunk);
+                    offset += chunk.length;
+                }
+            }
+            if (!UpgradeArchive.sha256(directories.archive()).equals(wanted.archiveSha256())) {
+                throw new IOException("the archive of new files is damaged: its SHA-256 differs");
+            }
+        }
+
+        private StepResult discard() throws IOException {
+            if (!directories.hasVersion(order.to())) {
+                directories.restoreOld();
+            }
+            if (directories.hasVersion(order.from())) {
+                directories.discardData();
+            }
+            return done();
+        }
+
+        private StepResult undo() throws IOException {
+            directories.restoreOld();
+            if (!directories.hasVersion(order.from())) {
+                throw new IOException("no data directory of PostgreSQL %s is left".formatted(order.from()));
+            }
+            return done();
+        }
+
+        private StepResult setAside() throws IOException {
+            var kept = directories.setAside(order.to());
+            return StepResult.done(
+                    order.step(),
+                    Files.exists(kept)
+                            ? List.of("the data of PostgreSQL %s stay in %s until you delete them"
+                                    .formatted(order.to(), kept))
+                            : List.of());
+        }
+
+        private StepResult analyze() throws IOException {
+            var words = new ArrayList<>(List.of(
+                    "--all",
+                    "--analyze-in-stages",
+                    "--host=" + serverSockets(),
+                    "--port=" + settings.cluster().port(),
+                    "--username=" + Configuration.SUPERUSER));
+            if (order.to() >= FIRST_KEEPING_STATISTICS) {
+                words.add("--missing-stats-only");
+            }
+            programs().run("vacuumdb", words);
+            return done();
+        }
+
+        /** One that fails does not keep the others from being updated. */
+        private StepResult updateExtensions() throws IOException {
+            var updated = new ArrayList<String>();
+            var failures = new ArrayList<String>();
+            for (var database : queries.databases()) {
+                var outdated = queries.column(
+                        database,
+                        "SELECT name FROM pg_catalog.pg_available_extensions WHERE installed_version <> default_version ORDER BY 1");
+                for (var name : outdated) {
+                    try {
+                        queries.execute(database, "ALTER EXTENSION %s UPDATE".formatted(Quoting.identifier(name)));
+                        updated.add("updated %s in %s".formatted(name, database));
+                    } catch (IOException failure) {
+                        failures.add(name + " in " + failure.getMessage());
+                    }
+                }
+            }
+            var failure = Optional.of(String.join("; ", failures)).filter(_ -> !failures.isEmpty());
+            return new StepResult(order.step(), failure, updated, List.of(), Optional.empty());
+        }
+
+        private StepResult clean() throws IOException {
+            directories.endPrograms();
+            if (directories.hasVersion(order.to())) {
+                directories.delete(directories.old());
+            }
+            for (var directory : List.of(directories.fresh(), directories.scratch(), directories.work())) {
+                directories.delete(directory);
+            }
+            return done();
+        }
+
+        private StepResult done() {
+            return StepResult.done(order.step(), List.of());
+        }
+
+        private UpgradedData upgraded() throws IOException {
+            return order.upgraded().orElseThrow(() -> new IOException("pg_upgrade has not run on the primary"));
+        }
+
+        private UpgradeRehearsal rehearsal() throws IOException {
+            return new UpgradeRehearsal(settings, directories, programs(), queries, files, order.from());
+        }
+
+        private Path serverSockets() throws IOException {
+            return files.socketDirectory(home.sockets(), settings.cluster().port());
+        }
+
+        private UpgradePrograms programs() throws IOException {
+            var old = find(order.from());
+            var fresh = find(order.to());
+            files.directory(directories.work());
+            var sockets = files.socketDirectory(home.sockets().resolve("upgrade"), UpgradePrograms.PORT);
+            return new UpgradePrograms(directories, old, fresh, sockets, account);
+        }
+
+        private Programs find(int major) throws IOException {
+            return switch (Programs.find(home.binDirectories(), Optional.of(major))) {
+                case Programs.Search.Found(var programs) -> programs;
+                case Programs.Search.Missing(var where) -> throw new IOException(where);
+            };
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class UpgradeFilesTest {
+
+    private static final OsAccount ACCOUNT = OsAccount.ofThisProcess();
+    private static final ServerFiles FILES = new ServerFiles(ACCOUNT);
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // JUnit fills it in
+    private Path root;
+
+    private static Path write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text);
+    }
+
+    /** A data directory with a tablespace in {@code <host>/space}. */
+    private Path data(String host, String name, int version) throws IOException {
+        var data = root.resolve(host).resolve(name);
+        write(data.resolve("PG_VERSION"), version + "\n");
+        Files.createSymbolicLink(
+                Files.createDirectories(data.resolve("pg_tblspc")).resolve("9"),
+                Files.createDirectories(root.resolve(host).resolve("space")));
+        return data;
+    }
+
+    private Path archiveOfPrimary() throws IOException {
+        var old = data("primary", "old", 15);
+        var fresh = data("primary", "new", 18);
+        write(fresh.resolve("base/5/1259"), "catalog");
+        write(fresh.resolve("base/5/200_init"), "");
+        write(fresh.resolve("postgresql.conf"), "the primary's");
+        write(fresh.resolve("pg_replslot/feed/state"), "slot");
+        for (var name : List.of("base/5/100", "base/5/100_fsm", "base/5/200", "pg_tblspc/9/PG_%s_1/5/300")) {
+            var link = fresh.resolve(name.formatted(18));
+            Files.createDirectories(link.getParent());
+            Files.createLink(link, write(old.resolve(name.formatted(15)), "of the primary"));
+        }
+        var archive = root.resolve("archive.zip");
+        UpgradeArchive.write(old, fresh, archive);
+        return archive;
+    }
+
+    @Test
+    void aStandbyLinksItsOwnRelationsAndGetsTheCatalog() throws IOException {
+        var old = data("standby", "old", 15);
+        var table = write(old.resolve("base/5/100"), "own");
+        var inTablespace = write(old.resolve("pg_tblspc/9/PG_15_1/5/300"), "own");
+        var fresh = data("standby", "new", 18);
+
+        UpgradeArchive.apply(archiveOfPrimary(), old, fresh, FILES, ACCOUNT);
+
+        assertThat(Files.isSameFile(fresh.resolve("base/5/100"), table)).isTrue();
+        assertThat(Files.isSameFile(root.resolve("standby/space/PG_18_1/5/300"), inTablespace))
+                .isTrue();
+        assertThat(inTablespace).hasContent("own");
+        assertThat(fresh.resolve("base/5/1259")).hasContent("catalog");
+        assertThat(fresh.resolve("base/5/200_init")).exists();
+        assertThat(fresh.resolve("pg_replslot")).isEmptyDirectory();
+        assertThat(fresh.resolve("postgresql.conf")).doesNotExist();
+    }
+
+    @Test
+    void aStandbyThatLacksARelationIsNotLinked() throws IOException {
+        var archive = archiveOfPrimary();
+        var old = data("standby", "old", 15);
+        var fresh = data("standby", "new", 18);
+
+        assertThatThrownBy(() -> UpgradeArchive.apply(archive, old, fresh, FILES, ACCOUNT))
+                .hasMessageContaining("lacks the relation file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void theOldDirectoryComesBackFromEveryStage(int stage) throws IOException {
+        var data = data("host", "data", 15);
+        write(data.resolve("global/pg_control"), "old");
+        var relation = write(data.resolve("pg_tblspc/9/PG_15_1/5/300"), "rows");
+        var directories =
+                new UpgradeDirectories(data, new OperationId("op"), FILES, new Waiting(Ticker.system(), Pause.real()));
+        var fresh = data("host", directories.fresh().getFileName().toString(), 18);
+        write(fresh.resolve("pg_tblspc/9/PG_18_1/5/1259"), "catalog");
+        if (stage >= 1) {
+            directories.retireData();
+        }
+        if (stage >= 2) {
+            Files.move(
+                    directories.old().resolve("global/pg_control"),
+                    directories.old().resolve("global/pg_control.old"));
+        }
+        if (stage >= 3) {
+            directories.install();
+        }
+
+        directories.restoreOld();
+        directories.restoreOld();
+
+        assertThat(data.resolve("global/pg_control")).hasContent("old");
+        assertThat(relation).hasContent("rows");
+        assertThat(root.resolve("host/space/PG_18_1")).doesNotExist();
+        assertThat(ServerFiles.siblings(data, UpgradeDirectories.INFIX)).isEmpty();
+    }
+}

@@ -1,0 +1,295 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.RevocationAbandoned;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradePlan;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** Decides the start, the confirmation and the rollback of a major upgrade, and refuses the commands that would disturb one. */
+final class MajorUpgradeDecider {
+
+    private final ClusterState state;
+    private final Observations seen;
+    private final Instant now;
+    private final IdGenerator ids;
+
+    private MajorUpgradeDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        this.state = state;
+        this.seen = seen;
+        this.now = now;
+        this.ids = ids;
+    }
+
+    static Decision decide(
+            ClusterState state, UpgradeRequest request, Observations seen, Instant now, IdGenerator ids) {
+        var decider = new MajorUpgradeDecider(state, seen, now, ids);
+        return switch (request) {
+            case UpgradeRequest.Start start -> decider.start(start);
+            case UpgradeRequest.Confirm _ -> decider.whenUndecided(decider::confirm);
+            case UpgradeRequest.Rollback _ ->
+                decider.cancel().orElseGet(() -> decider.whenUndecided(decider::rollBack));
+        };
+    }
+
+    /** Why {@code command} has to wait for the upgrade. */
+    static Optional<Refusal> refusal(ClusterState state, ClusterCommand command) {
+        return state.majorUpgrade().flatMap(upgrade -> {
+            var isAllowed =
+                    command instanceof ClusterCommand.RemoveCluster || command instanceof ClusterCommand.UpgradeMajor;
+            if (command instanceof ClusterCommand.Release || (upgrade.phase().isOffline() && !isAllowed)) {
+                return Optional.of(busy(upgrade));
+            }
+            var target = command instanceof ClusterCommand.Restart(var id)
+                    ? Optional.of(id)
+                    : command instanceof ClusterCommand.Reinit(var id) ? Optional.of(id) : Optional.<InstanceId>empty();
+            return target.filter(upgrade::holds)
+                    .map(id -> new Refusal.NotReady(
+                            state.name(),
+                            "the major upgrade keeps %s stopped; confirm it or roll it back first".formatted(id)));
+        });
+    }
+
+    private static Refusal busy(MajorUpgrade upgrade) {
+        return new Refusal.Busy("the upgrade to PostgreSQL " + upgrade.plan().to(), upgrade.operation());
+    }
+
+    /** What keeps the cluster from going offline now, a reason each. */
+    static List<String> obstacles(ClusterState state, Observations seen) {
+        var reasons = new ArrayList<String>();
+        if (state.handsOff().isPresent()) {
+            reasons.add("it is paused with --hands-off");
+        }
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            reasons.add("etcd is unreachable");
+        }
+        for (var instance : state.instances().values()) {
+            if (seen.node(instance.id()).word().isEmpty()) {
+                reasons.add("the agent of %s is unreachable".formatted(instance.id()));
+            } else if (instance.task().isPresent()) {
+                reasons.add("a %s of %s is in progress"
+                        .formatted(instance.task().get().kind().word(), instance.id()));
+            } else if (!state.isLedBy(instance.id()) && !Streaming.isInPlace(state, seen, instance)) {
+                reasons.add(instance.id() + " does not stream");
+            }
+        }
+        if (reasons.isEmpty() && !ClusterReactions.isAllWell(state, seen)) {
+            reasons.add("its primary is unhealthy, or another operation is in progress");
+        }
+        return reasons;
+    }
+
+    private Decision start(UpgradeRequest.Start request) {
+        if (state.majorUpgrade().isPresent()) {
+            return new Decision.Refused(unfinished(state.majorUpgrade().get()));
+        }
+        if (state.isStandby()) {
+            return notReady("it is a standby cluster of %s; upgrade the upstream, then build it again"
+                    .formatted(state.upstream().orElseThrow()));
+        }
+        var obstacles = obstacles(state, seen);
+        if (!obstacles.isEmpty()) {
+            return notReady(String.join("; ", obstacles));
+        }
+        var primary = state.leader().orElseThrow().instance();
+        var from =
+                seen.node(primary).postgres().flatMap(PostgresReport::version).map(MajorUpgradeDecider::major);
+        if (from.isEmpty()) {
+            return notReady(primary + " has not reported its version yet");
+        }
+        if (from.get() == request.to()) {
+            return new Decision.Refused(
+                    new Refusal.NothingToDo("%s already runs PostgreSQL %s".formatted(state.name(), request.to())));
+        }
+        if (request.fallback().filter(id -> state.instance(id).isEmpty()).isPresent()) {
+            return new Decision.Refused(
+                    new Refusal.NoSuchInstance(state.name(), request.fallback().get()));
+        }
+        var fallback = request.noFallback()
+                ? Optional.<InstanceId>empty()
+                : request.fallback().or(this::bestFallback);
+        var plan = new UpgradePlan(from.get(), request.to(), primary, fallback, request.dryRun(), request.dropSlots());
+        var contradictions = contradictions(plan, request);
+        if (!contradictions.isEmpty()) {
+            return new Decision.Refused(new Refusal.Contradiction(contradictions));
+        }
+        var operation = ids.next();
+        return new Decision.Accepted(Optional.of(operation), List.of(new MajorUpgradeStarted(operation, plan, now)));
+    }
+
+    private Refusal unfinished(MajorUpgrade upgrade) {
+        if (upgrade.phase() == UpgradePhase.UNCONFIRMED) {
+            return new Refusal.NotReady(
+                    state.name(),
+                    "confirm the upgrade to PostgreSQL %s or roll it back first"
+                            .formatted(upgrade.plan().to()));
+        }
+        var waiting = new TreeSet<>(upgrade.held());
+        waiting.addAll(upgrade.orders().keySet());
+        return upgrade.phase() == UpgradePhase.CLOSING
+                ? new Refusal.NotReady(
+                        state.name(),
+                        "the cleanup of the last major upgrade has not finished on " + UpgradeMove.names(waiting))
+                : busy(upgrade);
+    }
+
+    /** A running server reports server_version_num, a stopped one its major version. */
+    private static int major(int version) {
+        return version < 1000 ? version : version / 10_000;
+    }
+
+    private List<String> contradictions(UpgradePlan plan, UpgradeRequest.Start request) {
+        var reasons = new ArrayList<String>();
+        if (plan.to() < plan.from()) {
+            reasons.add("%s runs PostgreSQL %s, and pg_upgrade cannot downgrade to %s"
+                    .formatted(state.name(), plan.from(), plan.to()));
+        }
+        if (plan.fallback().isEmpty() && !request.noFallback()) {
+            reasons.add("no standby can be kept as the fallback; add one, or upgrade with --no-fallback");
+        }
+        plan.fallback()
+                .filter(id -> !mayBeFallback(state.instance(id).orElseThrow()))
+                .ifPresent(id -> reasons.add(
+                        "%s cannot be the fallback: that takes a standby that is eligible for promotion, is not delayed, and has no standby streaming from it"
+                                .formatted(id)));
+        if (state.isQuorum()
+                && !state.standbys().isEmpty()
+                && plan.fallback().filter(id -> !leavesAnAcknowledger(id)).isPresent()) {
+            reasons.add(
+                    "with pg_rpo 0 writes need a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
+        }
+        return reasons;
+    }
+
+    private Optional<InstanceId> bestFallback() {
+        var candidates = state.instances().values().stream()
+                .filter(this::mayBeFallback)
+                .map(InstanceState::id)
+                .toList()
+                .reversed();
+        return candidates.stream()
+                .filter(this::leavesAnAcknowledger)
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
+    }
+
+    private boolean mayBeFallback(InstanceState instance) {
+        return !state.isLedBy(instance.id())
+                && instance.spec().mayLead()
+                && instance.spec().delay().isEmpty()
+                && state.instances().keySet().stream()
+                        .flatMap(id -> Relays.of(state, id).stream())
+                        .noneMatch(relay -> relay.id().equals(instance.id()));
+    }
+
+    private boolean leavesAnAcknowledger(InstanceId fallback) {
+        return !state.standbys().without(fallback).isEmpty();
+    }
+
+    private Optional<Decision> cancel() {
+        return state.majorUpgrade()
+                .flatMap(upgrade -> MajorUpgradeProgress.cancel(state, seen, now, ids)
+                        .map(events -> new Decision.Accepted(Optional.of(upgrade.operation()), events)));
+    }
+
+    private Decision whenUndecided(Function<MajorUpgrade, Decision> decision) {
+        return state.majorUpgrade()
+                .filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING)
+                .map(upgrade ->
+                        upgrade.phase().mayRollBack() ? decision.apply(upgrade) : new Decision.Refused(busy(upgrade)))
+                .orElseGet(() -> new Decision.Refused(new Refusal.NothingToDo(
+                        "%s has no major upgrade that waits for confirmation".formatted(state.name()))));
+    }
+
+    private Decision confirm(MajorUpgrade upgrade) {
+        if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
+            return new Decision.Refused(busy(upgrade));
+        }
+        var operation = ids.next();
+        var fallback = upgrade.plan().fallback().filter(upgrade::holds).stream().toList();
+        var event = new UpgradeMove(state, UpgradePhase.CONFIRMING)
+                .as(operation)
+                .order(fallback, UpgradeStep.LINK)
+                .at(now, "confirmed" + (fallback.isEmpty() ? "" : "; upgrading the fallback " + fallback.getFirst()));
+        return new Decision.Accepted(Optional.of(operation), List.of(event));
+    }
+
+    private Decision rollBack(MajorUpgrade upgrade) {
+        var fallback = upgrade.plan()
+                .fallback()
+                .filter(upgrade::holds)
+                .filter(id -> state.instance(id).flatMap(InstanceState::task).isEmpty());
+        if (fallback.isEmpty()) {
+            return notReady("its upgrade has no fallback; only a backup has the data of PostgreSQL "
+                    + upgrade.plan().from());
+        }
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            return notReady("etcd is unreachable");
+        }
+        var isIntact = seen.node(fallback.get())
+                .word()
+                .flatMap(report -> report.postgres().system())
+                .equals(Optional.of(upgrade.oldSystem()));
+        if (!isIntact) {
+            return notReady("the agent of the fallback %s is unreachable, or does not have the data of PostgreSQL %s"
+                    .formatted(fallback.get(), upgrade.plan().from()));
+        }
+        var operation = ids.next();
+        var events = new ArrayList<ClusterEvent>();
+        if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
+            events.add(new MajorUpgradeEnded(upgrade.operation(), false, "superseded by a rollback", now));
+        }
+        events.add(new UpgradeMove(state, UpgradePhase.ROLLING_BACK)
+                .as(operation)
+                .inNextEpoch(seen)
+                .withoutOrders()
+                .hold(state.instances().keySet())
+                .at(now, "rolling back: stopping all members"));
+        state.change()
+                .or(() -> state.leader().flatMap(Leadership::unfinished))
+                .flatMap(this::superseded)
+                .ifPresent(events::addFirst);
+        return new Decision.Accepted(Optional.of(operation), events);
+    }
+
+    /** If the new version does not start, one failover follows another, so a rollback cannot wait for their end. */
+    private Optional<ClusterEvent> superseded(LeadershipChange change) {
+        var why = "superseded by a rollback";
+        return switch (change) {
+            case LeadershipChange.Failover c ->
+                Optional.of(new FailoverAbandoned(c.operation(), c.epoch(), c.to(), why, now));
+            case LeadershipChange.Revocation c ->
+                Optional.of(new RevocationAbandoned(c.operation(), c.epoch(), why, now));
+            case LeadershipChange.Switchover c ->
+                Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why, now));
+            case LeadershipChange.Bootstrap _ -> Optional.empty();
+        };
+    }
+
+    private Decision notReady(String why) {
+        return new Decision.Refused(new Refusal.NotReady(state.name(), why));
+    }
+}

@@ -1,0 +1,112 @@
+package io.matriarch.cluster;
+
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What agents are told about a major upgrade, and what becomes of their messages. Derived from the state alone. */
+public final class UpgradeOrders {
+
+    private UpgradeOrders() {}
+
+    /** The assignment that takes the place of the usual one. */
+    static Optional<Assignment> assignment(ClusterState state, InstanceId id) {
+        if (state.majorUpgrade().isEmpty() || state.leader().isEmpty()) {
+            return Optional.empty();
+        }
+        var upgrade = state.majorUpgrade().get();
+        var leader = state.leader().get();
+        var isOffline = upgrade.phase().isOffline();
+        if (upgrade.holds(id)) {
+            var hold = new Assignment.Hold(isOffline ? upgrade.pooler() : leader.instance(), isOffline);
+            return Optional.of(new Assignment.Rest(state.epoch(), Optional.of(hold)));
+        }
+        if (!isOffline) {
+            return Optional.empty();
+        }
+        if (state.isLedBy(id)) {
+            var isOldVersion = upgrade.phase() == UpgradePhase.RESTARTING;
+            return Optional.of(new Assignment.Lead(
+                    state.epoch(),
+                    false,
+                    state.system(),
+                    upgrade.endOfWal().filter(_ -> isOldVersion),
+                    Optional.of(new Assignment.Quorum(state.standbys(), Optional.empty()))
+                            .filter(_ -> state.isQuorum()),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(leader.timeline()).filter(timeline -> timeline.value() > 2)));
+        }
+        // A standby goes on receiving WAL as it did, until it is held too.
+        var upstream =
+                Relays.of(state, id).or(() -> state.instance(leader.instance())).orElseThrow();
+        var follow = new Assignment.Follow(
+                state.epoch(),
+                leader.instance(),
+                state.instance(leader.instance()).orElseThrow().spec().address(),
+                state.settings().port(),
+                false,
+                state.system(),
+                state.isQuorum());
+        return Optional.of(
+                state.isLedBy(upstream.id())
+                        ? follow
+                        : follow.by(new Assignment.Relay(
+                                upstream.id(), upstream.spec().address())));
+    }
+
+    /** The steps that have not been answered. */
+    public static SortedMap<InstanceId, UpgradeMessage> outstanding(ClusterState state) {
+        var orders = new TreeMap<InstanceId, UpgradeMessage>();
+        state.majorUpgrade()
+                .ifPresent(upgrade -> upgrade.orders()
+                        .forEach((id, step) -> orders.put(
+                                id,
+                                new UpgradeMessage.Order(
+                                        upgrade.id(),
+                                        state.epoch(),
+                                        step,
+                                        upgrade.plan().from(),
+                                        upgrade.plan().to(),
+                                        upgrade.upgraded()))));
+        return orders;
+    }
+
+    /** The event for the answer to an outstanding step. */
+    public static Optional<ClusterEvent> event(
+            ClusterState state, InstanceId from, UpgradeMessage message, Instant now) {
+        return current(state, message)
+                .flatMap(upgrade -> message instanceof UpgradeMessage.Answer(var _, var result)
+                                && upgrade.orders().get(from) == result.step()
+                        ? Optional.of(new MajorUpgradeStepEnded(upgrade.operation(), from, result, now))
+                        : Optional.empty());
+    }
+
+    /** Hosts have no channel to each other: to whom the orchestrator passes this on. The archive goes only to a standby that is linking. */
+    public static Optional<InstanceId> recipient(ClusterState state, InstanceId from, UpgradeMessage message) {
+        return current(state, message).flatMap(upgrade -> switch (message) {
+            case UpgradeMessage.Fetch fetch ->
+                Optional.of(upgrade.plan().primary())
+                        .filter(_ -> fetch.by().equals(from) && upgrade.orders().get(from) == UpgradeStep.LINK);
+            case UpgradeMessage.Chunk chunk ->
+                Optional.of(chunk.to())
+                        .filter(to -> from.equals(upgrade.plan().primary())
+                                && upgrade.orders().get(to) == UpgradeStep.LINK);
+            case UpgradeMessage.Order _, UpgradeMessage.Answer _ -> Optional.empty();
+        });
+    }
+
+    private static Optional<MajorUpgrade> current(ClusterState state, UpgradeMessage message) {
+        return state.majorUpgrade().filter(upgrade -> upgrade.id().equals(message.upgrade()));
+    }
+}

@@ -1,0 +1,62 @@
+package io.matriarch.http;
+
+import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.http.wire.MajorUpgradeRequest;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
+import java.util.List;
+
+/** Starts, confirms and rolls back a major upgrade. */
+final class MajorUpgradeResource {
+
+    private static final String PATH = "/v1/clusters/{name}/major-upgrade";
+
+    /** The oldest version that Matriarch runs is 14. */
+    private static final int LOWEST_TARGET = 15;
+
+    private static final int HIGHEST_TARGET = 99;
+
+    private MajorUpgradeResource() {}
+
+    static List<Route> routes(ClusterGateway gateway) {
+        var commands = new CommandResource(gateway);
+        return List.of(
+                Route.post(PATH, commands.carryOut(MajorUpgradeResource::start)),
+                Route.post(PATH + "/confirm", commands.carryOut(call -> bare(call, new UpgradeRequest.Confirm()))),
+                Route.post(PATH + "/rollback", commands.carryOut(call -> bare(call, new UpgradeRequest.Rollback()))));
+    }
+
+    private static ClusterCommand bare(Call call, UpgradeRequest request) {
+        return CommandResource.bare(call, new ClusterCommand.UpgradeMajor(request));
+    }
+
+    private static ClusterCommand start(Call call) {
+        var body = Bodies.read(call.allowing(), MajorUpgradeRequest.class);
+        if (body.to() < LOWEST_TARGET || body.to() > HIGHEST_TARGET) {
+            throw Bodies.invalid(
+                    "/to",
+                    "expected a major version from %s to %s, not %s"
+                            .formatted(LOWEST_TARGET, HIGHEST_TARGET, body.to()));
+        }
+        var noFallback = body.noFallback().orElse(false);
+        if (noFallback && body.fallback().isPresent()) {
+            throw Bodies.invalid("/fallback", "fallback and noFallback cannot be used together");
+        }
+        return new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
+                body.to(),
+                body.fallback().map(MajorUpgradeResource::instance),
+                noFallback,
+                body.dryRun().orElse(false),
+                body.dropSlots().orElse(false)));
+    }
+
+    private static InstanceId instance(String name) {
+        try {
+            return InstanceId.parse(name);
+        } catch (IllegalArgumentException invalid) {
+            throw Bodies.invalid("/fallback", Shown.of(String.valueOf(invalid.getMessage())));
+        }
+    }
+}

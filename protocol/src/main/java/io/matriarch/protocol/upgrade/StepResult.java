@@ -1,0 +1,34 @@
+package io.matriarch.protocol.upgrade;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a step ended.
+ *
+ * @param failure absent when it succeeded
+ * @param notes what an operator should know, a sentence each
+ * @param lostSlots of a rehearsal: the users' replication slots that the upgrade cannot carry over
+ * @param upgraded of a successful {@link UpgradeStep#UPGRADE}
+ */
+public record StepResult(
+        UpgradeStep step,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> failure,
+        List<String> notes,
+        List<String> lostSlots,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded) {
+
+    public StepResult {
+        notes = List.copyOf(notes);
+        lostSlots = List.copyOf(lostSlots);
+    }
+
+    public static StepResult done(UpgradeStep step, List<String> notes) {
+        return new StepResult(step, Optional.empty(), notes, List.of(), Optional.empty());
+    }
+
+    public static StepResult failed(UpgradeStep step, String why) {
+        return new StepResult(step, Optional.of(why), List.of(), List.of(), Optional.empty());
+    }
+}
