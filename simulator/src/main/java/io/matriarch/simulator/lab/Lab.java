@@ -93,6 +93,19 @@ public final class Lab implements AutoCloseable {
     /** The same with the orchestrator of {@code jar}; when it is started again, it is of this build. */
     public static Lab build(Path jar, Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
             throws InterruptedException {
+        return build(jar, "", net, settings, nodes, time, told);
+    }
+
+    /** The same with more lines for the orchestrator's configuration. */
+    public static Lab build(
+            Path jar,
+            String configuration,
+            Net net,
+            ClusterSettings settings,
+            int nodes,
+            Time time,
+            Consumer<String> told)
+            throws InterruptedException {
         requirePrograms();
         var namespaces = Namespaces.claim(net);
         Lab lab;
@@ -104,7 +117,7 @@ public final class Lab implements AutoCloseable {
             throw e;
         }
         try {
-            lab.build(jar, nodes, told);
+            lab.build(jar, configuration, nodes, told);
             return lab;
         } catch (InterruptedException stopped) {
             lab.close();
@@ -127,7 +140,7 @@ public final class Lab implements AutoCloseable {
         Programs.require(packages);
     }
 
-    private void build(Path jar, int nodes, Consumer<String> told) throws InterruptedException {
+    private void build(Path jar, String configuration, int nodes, Consumer<String> told) throws InterruptedException {
         told.accept("etcd: %d members, on %s to %s"
                 .formatted(ETCD_MEMBERS, net.addressOfEtcd(1), net.addressOfEtcd(ETCD_MEMBERS)));
         members.forEach(member -> namespaces.add(member.name(), member.address()));
@@ -148,7 +161,8 @@ public final class Lab implements AutoCloseable {
         told.accept("the orchestrator, on " + net.addressOfOrchestrator());
         namespaces.add(net.orchestrator(), net.addressOfOrchestrator());
         workplace.write(
-                workplace.configuration(), LabFiles.configuration(net, workplace, account.name(), members, "", TOKEN));
+                workplace.configuration(),
+                LabFiles.configuration(net, workplace, account.name(), members, "", TOKEN) + configuration);
         orchestrator.start(jar);
         told.accept("the cluster %s: pg_rto %s s, pg_rpo %,d bytes"
                 .formatted(LabFiles.CLUSTER, settings.rto().toSeconds(), settings.rpoBytes()));
