@@ -20,14 +20,14 @@ final class UpgradeBinaries implements AutoCloseable {
             #!/bin/sh
             flags='%1$s'
             case "%2$s $*" in
-            *--check* | *--version*) ;;
+            *--check* | *--version* | *" -V") ;;
             pg_upgrade*)
                 '%3$s' "$@" || exit
                 touch "$flags/upgraded"
                 while [ -e "$flags/wait" ]; do sleep 0.1; done
                 if [ -e "$flags/fail-pg_upgrade" ]; then echo 'injected failure' >&2; exit 1; fi
                 exit 0 ;;
-            vacuumdb* | "postgres -D "*/data)
+            vacuumdb*--analyze-in-stages* | "postgres -D "*/data)
                 if [ -e "$flags/fail-%2$s" ]; then echo 'injected failure' >&2; exit 1; fi ;;
             esac
             exec '%3$s' "$@"

@@ -34,7 +34,7 @@ final class UpgradeLab implements AutoCloseable {
     private static final Net NET = new Net("mxmu", "10.97.38");
     private static final Workplace FILES = new Workplace(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** About 1 MB with its index. */
     private static final int ROWS_PER_MB = 1_750;
