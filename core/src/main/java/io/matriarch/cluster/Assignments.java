@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.TimelineNumbers;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -131,7 +132,7 @@ public final class Assignments {
                         change.epoch(),
                         false,
                         Optional.of(end),
-                        quorum(state.standbys().afterSwitchover(change.from(), change.to()), Optional.empty(), all))
+                        quorum(Zones.of(state).afterSwitchover(change.from(), change.to()), Optional.empty(), all))
                 : next.having(all);
     }
 

@@ -95,6 +95,9 @@ final class ChangeProgress {
             return giveUp(change, "the synchronous standby set in etcd has changed");
         }
         var pledged = new PledgedStandbys(state, change.from(), seen, change.epoch());
+        if (pledged.awaitsOthers(change, now)) {
+            return Reaction.none();
+        }
         var best = pledged.best(change.standbys());
         if (best.isPresent()) {
             return Reaction.of(new FailoverDecision(state, seen, now)

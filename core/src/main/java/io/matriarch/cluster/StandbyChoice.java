@@ -5,6 +5,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
@@ -24,7 +25,9 @@ final class StandbyChoice {
         if (!state.isQuorum()) {
             return Optional.empty();
         }
-        var there = there(state, seen, timings, now);
+        var primary = state.leader().orElseThrow().instance();
+        var available = there(state, seen, timings, now);
+        var there = Zones.of(state).synchronousFor(primary, available);
         var wanted = doesAnHeirStream(state, seen, there) ? state.standbysOf(there) : StandbySet.of(there);
         if (wanted.isEmpty() || wanted.standbys().equals(state.standbys().standbys())) {
             return Optional.empty();
@@ -32,7 +35,7 @@ final class StandbyChoice {
         return Optional.of(new StandbySetChosen(
                 state.leader().orElseThrow().epoch(),
                 wanted,
-                reason(state.standbys().standbys(), wanted.standbys()),
+                reason(state.standbys().standbys(), wanted.standbys(), available, there),
                 now));
     }
 
@@ -69,14 +72,22 @@ final class StandbyChoice {
                 || MembershipProgress.isOutOfTouch(state, seen, seen.node(instance.id()), timings, now);
     }
 
-    private static String reason(SortedSet<InstanceId> before, SortedSet<InstanceId> after) {
+    private static String reason(
+            SortedSet<InstanceId> before,
+            SortedSet<InstanceId> after,
+            SortedSet<InstanceId> available,
+            SortedSet<InstanceId> inZones) {
         var come = new TreeSet<>(after);
         come.removeAll(before);
         var gone = new TreeSet<>(before);
         gone.removeAll(after);
         var words = new java.util.ArrayList<String>();
-        come.forEach(id -> words.add(id + " is streaming"));
-        gone.forEach(id -> words.add(id + " stopped streaming"));
+        come.forEach(id -> words.add(
+                id + (available.contains(id) ? " is streaming" : " is required because it is in another zone")));
+        gone.forEach(id -> words.add(id
+                + (available.contains(id) && !inZones.contains(id)
+                        ? " is in the primary's zone"
+                        : " stopped streaming")));
         return String.join(", ", words);
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.id.InstanceId;
@@ -17,12 +18,16 @@ import java.util.Optional;
 
 /**
  * Who could lead instead, best first: of the same history, near enough, most advanced WAL first; among equals who has not much left to
- * apply, then by declared priority, then the lowest sequence number. The last resorts come after all others.
+ * apply, then by the preferred zone, then by declared priority, then the lowest sequence number. The last resorts come after all others.
  *
  * @param verdicts one for every instance but the leader, in order of their names
  * @param lastResorts who is to lead only where nobody else will do, the last one last
+ * @param favored who comes before others with more WAL: in a switchover, which loses none, those of the preferred zone
  */
-public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId> lastResorts) {
+public record CandidateRanking(
+        List<CandidateVerdict> verdicts, List<InstanceId> lastResorts, List<InstanceId> favored) {
+
+    static final String IN_PREFERRED_ZONE = "; in the preferred zone";
 
     private static final Comparator<CandidateVerdict> BEST_FIRST = Comparator.comparing(
                     (CandidateVerdict verdict) -> verdict.lagBytes().orElse(Long.MAX_VALUE), Comparator.reverseOrder())
@@ -32,6 +37,12 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
     public CandidateRanking {
         verdicts = List.copyOf(verdicts);
         lastResorts = List.copyOf(lastResorts);
+        favored = List.copyOf(favored);
+    }
+
+    /** One in which the most WAL wins. */
+    public CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId> lastResorts) {
+        this(verdicts, lastResorts, List.of());
     }
 
     /**
@@ -47,14 +58,19 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
 
     /** Judges every instance but the leader, in the order in which those take over that are alike. */
     public static CandidateRanking of(ClusterState state, Leadership leader, Observations seen, Bar bar) {
+        var zones = Zones.of(state);
         var verdicts = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
                 .sorted(Comparator.comparing((InstanceState instance) ->
                                 seen.node(instance.id()).backlog())
+                        .thenComparing(instance -> !zones.isPreferred(instance.id()))
                         .thenComparing(instance -> -instance.spec().priority()))
                 .map(instance -> judge(state, leader, instance, seen.node(instance.id()), bar))
                 .toList();
-        return new CandidateRanking(verdicts, LastResorts.of(state, seen));
+        var favored = state.instances().keySet().stream()
+                .filter(id -> bar.planned() && zones.isPreferred(id))
+                .toList();
+        return new CandidateRanking(verdicts, LastResorts.of(state, seen), favored);
     }
 
     /** The most WAL that any instance is known to have, or the leader to have had. */
@@ -77,6 +93,7 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
         return verdicts.stream()
                 .filter(verdict -> verdict.verdict() == Verdict.ELIGIBLE)
                 .min(Comparator.comparingInt((CandidateVerdict verdict) -> lastResorts.indexOf(verdict.instance()))
+                        .thenComparing(verdict -> !favored.contains(verdict.instance()))
                         .thenComparing(BEST_FIRST));
     }
 
@@ -118,7 +135,8 @@ public record CandidateRanking(List<CandidateVerdict> verdicts, List<InstanceId>
         return new CandidateVerdict(
                 instance.id(),
                 objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
-                objection.orElse("same system identifier and timeline history; replication lag within the limit"),
+                objection.orElse("same system identifier and timeline history; replication lag within the limit"
+                        + (Zones.of(state).isPreferred(instance.id()) ? IN_PREFERRED_ZONE : "")),
                 received,
                 node.postgres().flatMap(server -> server.timeline()),
                 lag);

@@ -44,7 +44,7 @@ public final class LossBound {
                                 v.lagBytes())
                         : v)
                 .toList();
-        return new CandidateRanking(verdicts, ranking.lastResorts());
+        return new CandidateRanking(verdicts, ranking.lastResorts(), ranking.favored());
     }
 
     /** {@code failover} with its possible loss, where it replaces a primary by a standby. */

@@ -6,9 +6,11 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -16,6 +18,8 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.ZonePolicy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,11 +37,15 @@ import java.util.TreeSet;
  */
 public final class PledgedStandbys {
 
+    /** Several times what a healthy standby takes to detach. */
+    private static final Duration ZONE_WAIT = Duration.ofMillis(500);
+
     private final ClusterState state;
     private final InstanceId old;
     private final Observations seen;
     private final Epoch epoch;
     private final List<InstanceId> lastResorts;
+    private final Zones zones;
     private final TreeMap<InstanceId, Position> pledged = new TreeMap<>();
     /** Where the WAL of the old leader ends, when that one has stopped and pledged itself. */
     private final Optional<Position> end;
@@ -63,6 +71,7 @@ public final class PledgedStandbys {
         this.seen = seen;
         this.epoch = epoch;
         this.lastResorts = LastResorts.of(state, seen);
+        this.zones = Zones.of(state);
         for (var id : state.instances().keySet()) {
             if (!id.equals(old) && hasPledged(seen.node(id))) {
                 position(seen.node(id)).ifPresent(position -> pledged.put(id, position));
@@ -104,9 +113,24 @@ public final class PledgedStandbys {
                 .allMatch(pledged::containsKey);
     }
 
+    /**
+     * Whether the choice is put off for a reachable standby that has not detached yet. Enough others may have, but with a zone policy that one
+     * can be the preferred candidate, or the only synchronous standby of another zone for the next primary.
+     */
+    public boolean awaitsOthers(LeadershipChange.Revocation change, Instant now) {
+        return !zones.policy().equals(ZonePolicy.NONE)
+                && !areAllThatAnswer()
+                && now.isBefore(change.startedAt().plus(ZONE_WAIT));
+    }
+
     /** Who may lead, having all that the old leader ever acknowledged. */
     public Optional<InstanceId> best(StandbyRecord standbys) {
-        return complete(standbys).or(() -> mostAdvanced(standbys));
+        var complete = complete(standbys);
+        // One of the preferred zone need not be synchronous, and then only the count of detached standbys can qualify
+        // it.
+        return complete.filter(id -> zones.policy().preferred().isEmpty() || zones.isPreferred(id))
+                .or(() -> mostAdvanced(standbys).filter(id -> complete.isEmpty() || zones.isPreferred(id)))
+                .or(() -> complete);
     }
 
     /**
@@ -134,6 +158,7 @@ public final class PledgedStandbys {
                 .filter(id -> seen.node(id).isRunningStandby() && objection(id).isEmpty())
                 .min(Comparator.comparingInt((InstanceId id) -> lastResorts.indexOf(id))
                         .thenComparing(id -> seen.node(id).backlog())
+                        .thenComparing(id -> !zones.isPreferred(id))
                         .thenComparing(id -> -priority(id)));
     }
 
@@ -168,6 +193,7 @@ public final class PledgedStandbys {
         var best = eligible.entrySet().stream()
                 .max(Map.Entry.<InstanceId, Position>comparingByValue()
                         .thenComparing(entry -> -seen.node(entry.getKey()).backlog())
+                        .thenComparing(entry -> zones.isPreferred(entry.getKey()))
                         .thenComparing(entry -> priority(entry.getKey()))
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
         return best.isPresent() && standbys.isRevokedBy(noFurtherThan(best.get().getValue()))
@@ -240,10 +266,9 @@ public final class PledgedStandbys {
         return new CandidateVerdict(
                 id,
                 id.equals(chosen) ? Verdict.CHOSEN : objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
-                objection.orElse(
-                        id.equals(chosen)
-                                ? "detached from the old primary and has the most WAL"
-                                : "detached from the old primary"),
+                objection.orElse("detached from the old primary"
+                        + (id.equals(chosen) ? " and has the most WAL" : "")
+                        + (zones.isPreferred(id) ? CandidateRanking.IN_PREFERRED_ZONE : "")),
                 node.position(),
                 node.postgres().flatMap(server -> server.timeline()),
                 has.flatMap(position -> most.map(end -> end.bytesAheadOf(position.lsn()))));
@@ -292,6 +317,8 @@ public final class PledgedStandbys {
                 .filter(id -> !id.equals(next))
                 .toList();
         var there = others.stream().filter(pledged::containsKey).toList();
-        return there.isEmpty() ? StandbySet.of(others) : state.standbysOf(there);
+        return there.isEmpty()
+                ? zones.restrict(next, StandbySet.of(others))
+                : state.standbysOf(zones.synchronousFor(next, there));
     }
 }

@@ -10,6 +10,7 @@ import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ZonePolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -58,7 +59,8 @@ public final class RecordedInputs {
                 RecordedObservations.of(
                         state,
                         seen,
-                        request.filter(DecisionInputs.Request::switchover).isPresent()));
+                        request.filter(DecisionInputs.Request::switchover).isPresent()),
+                Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)));
     }
 
     private static InstanceState withoutSettings(InstanceState instance) {
@@ -86,7 +88,9 @@ public final class RecordedInputs {
         return new ClusterState(
                 inputs.leader().instance().cluster(),
                 Lifecycle.MANAGED,
-                ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes()),
+                inputs.zones()
+                        .orElse(ZonePolicy.NONE)
+                        .declaredIn(ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes())),
                 instances,
                 inputs.epoch(),
                 Optional.of(inputs.leader()),

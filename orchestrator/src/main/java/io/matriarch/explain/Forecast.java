@@ -57,26 +57,44 @@ final class Forecast {
 
     /** The last decision after the primary's host has vanished. */
     Ruling afterHostLoss() {
+        return afterLossWith(List.of());
+    }
+
+    /** The last decision after the hosts of {@code standbys} have vanished together with the primary's. */
+    Ruling afterLossWith(List<InstanceId> standbys) {
         var then = live.at().plus(untilFenced());
-        var after = seen.with(leader.instance(), node -> node.detached(live.at(), false, "the host is lost"));
+        var after = without(without(seen, List.of(leader.instance())), standbys);
         if (!state.isQuorum() && after.key() instanceof LeaderKey.Held held) {
             after = after.keySeen(
                     new LeaderKey.Absent(
                             held.epoch(), held.revision() + 1, held.standbys(), held.affirmedAt(), held.ahead()),
                     then.minus(MOMENT));
         }
-        after = standbysReport(after, then, Optional.empty());
+        after = without(standbysReport(after, then, Optional.empty()), standbys);
         var ruling = PolicyRun.automatic(state, after, then);
         return ruling.action() == Ruling.Action.DETACH
                 ? afterDetaching(
-                        AgentReactions.react(state, after, then, PolicyRun.IDS).events(), then)
+                        AgentReactions.react(state, after, then, PolicyRun.IDS).events(), then, standbys)
                 : ruling;
     }
 
     /** The decision once every reachable standby has detached, as {@code events} order them to. */
     Ruling afterDetaching(List<ClusterEvent> events, Instant then) {
+        return afterDetaching(events, then, List.of());
+    }
+
+    private Ruling afterDetaching(List<ClusterEvent> events, Instant then, List<InstanceId> lost) {
         var detaching = events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
-        return PolicyRun.automatic(detaching, standbysReport(seen, then, Optional.of(detaching.epoch())), then);
+        var detached = without(standbysReport(seen, then, Optional.of(detaching.epoch())), lost);
+        return PolicyRun.automatic(detaching, detached, then);
+    }
+
+    private Observations without(Observations before, List<InstanceId> lost) {
+        var after = before;
+        for (var id : lost) {
+            after = after.with(id, node -> node.detached(live.at(), false, "the host is lost"));
+        }
+        return after;
     }
 
     /** A standby that has been silent for long is not expected to report in time. */

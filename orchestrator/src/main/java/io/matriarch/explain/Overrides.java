@@ -9,6 +9,7 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.Units;
+import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
  *
  * @param words as they were given
  */
-public record Overrides(List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags) {
+public record Overrides(
+        List<String> words, Optional<Duration> rto, Optional<Long> rpoBytes, List<Tag> tags, ZoneOverrides zones) {
 
     private static final Pattern TAG = Pattern.compile("(.+?)\\.(?:tags\\.)?(nofailover|nosync|failover_priority)");
     private static final int HIGHEST_PRIORITY = 1_000;
@@ -48,8 +50,8 @@ public record Overrides(List<String> words, Optional<Duration> rto, Optional<Lon
                     spec.id(),
                     spec.address(),
                     spec.role(),
-                    Optional.of(
-                            new InstanceTags(tags.offlineQuery(), tags.weight(), Optional.of(changed), tags.delay())));
+                    Optional.of(new InstanceTags(
+                            tags.offlineQuery(), tags.weight(), Optional.of(changed), tags.delay(), tags.zone())));
         }
     }
 
@@ -63,9 +65,15 @@ public record Overrides(List<String> words, Optional<Duration> rto, Optional<Lon
         var rto = Optional.<Duration>empty();
         var rpo = Optional.<Long>empty();
         var tags = new ArrayList<Tag>();
+        var zones = ZoneOverrides.NONE;
         for (var word : words) {
             var parts = word.split("=", 2);
             var value = parts.length == 2 ? parts[1].strip() : "";
+            var withZones = zones.with(cluster, parts[0].strip(), value);
+            if (withZones.isPresent()) {
+                zones = withZones.get();
+                continue;
+            }
             switch (parts[0].strip()) {
                 case "pg_rpo" ->
                     rpo = Optional.of(Units.bytes(value)
@@ -75,7 +83,7 @@ public record Overrides(List<String> words, Optional<Duration> rto, Optional<Lon
                 default -> tags.add(tag(cluster, parts[0].strip(), value));
             }
         }
-        return new Overrides(words, rto, rpo, List.copyOf(tags));
+        return new Overrides(words, rto, rpo, List.copyOf(tags), zones);
     }
 
     private static Duration rto(String value) {
@@ -92,7 +100,7 @@ public record Overrides(List<String> words, Optional<Duration> rto, Optional<Lon
         var match = TAG.matcher(key);
         if (!match.matches() || !match.group(1).matches(Pattern.quote(cluster.value()) + "-[0-9]{1,4}")) {
             throw new IllegalArgumentException(
-                    "expected pg_rpo=SIZE, pg_rto=SECONDS, or a tag nofailover, nosync or failover_priority such as %s.nofailover=true"
+                    "expected pg_rpo=SIZE, pg_rto=SECONDS, pg_preferred_zone=ZONE, INSTANCE.zone=ZONE, or a tag nofailover, nosync or failover_priority such as %s.nofailover=true"
                             .formatted(cluster.instance(2)));
         }
         var instance = InstanceId.parse(match.group(1));
@@ -133,7 +141,7 @@ public record Overrides(List<String> words, Optional<Duration> rto, Optional<Lon
                 return Optional.of("with nosync changed, other standbys would have acknowledged the commits");
             }
         }
-        return Optional.empty();
+        return zones.obstacle(inputs);
     }
 
     DecisionInputs on(DecisionInputs inputs) {
@@ -150,11 +158,12 @@ public record Overrides(List<String> words, Optional<Duration> rto, Optional<Lon
                 inputs.suspicion(),
                 inputs.change(),
                 inputs.request(),
-                inputs.observed());
+                inputs.observed(),
+                Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))));
     }
 
     private InstanceState tagged(InstanceState instance) {
-        var spec = instance.spec();
+        var spec = zones.on(instance.spec());
         for (var tag : tags) {
             spec = tag.instance().equals(spec.id()) ? tag.on(spec) : spec;
         }

@@ -87,7 +87,9 @@ public final class PolicyRun {
         return Ruling.blocked(
                 Ruling.Action.WAIT,
                 "no-candidate",
-                "no promotable standby that has detached is known to have every acknowledged commit",
+                detached.awaitsOthers(change, now)
+                        ? "with zone settings, the choice waits briefly for every reachable standby to detach"
+                        : "no promotable standby that has detached is known to have every acknowledged commit",
                 detached.evidence(now),
                 detached.verdicts(change.from()));
     }

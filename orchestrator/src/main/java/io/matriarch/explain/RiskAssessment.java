@@ -67,6 +67,7 @@ public final class RiskAssessment {
         var successor = ruling.target().filter(_ -> !state.isOutdated());
         var outage = successor.map(this::outage);
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
+        new ZoneRisk(state, forecast).finding(successor.isPresent()).ifPresent(findings::add);
         findings.addAll(BackupRisk.of(view, live.at()));
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));
         var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));

@@ -131,7 +131,8 @@ public record WhatIf(List<String> changes, String result, String summary, List<R
                     "The primary enforced the real pg_rpo (%s). With another it might have held commits, or recorded its lag in etcd, at other times."
                             .formatted(Amounts.bytes(settings.rpoBytes())));
         }
-        if (before.isQuorum() && !overrides.tags().isEmpty()) {
+        if (before.isQuorum()
+                && (!overrides.tags().isEmpty() || !overrides.zones().equals(ZoneOverrides.NONE))) {
             notes.add(
                     "The synchronous standbys are the recorded ones. A standby that had not detached yet might have done so a moment later.");
         }

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /** The {@link Risk} of each cluster as gauges. A figure that is not known has no sample. */
 final class RiskMetrics {
 
-    private static final List<String> SUBJECTS = List.of("failover", "successor", "slots", "backup");
+    private static final List<String> SUBJECTS = List.of("failover", "successor", "slots", "backup", "zones");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -63,7 +63,8 @@ final class RiskMetrics {
     /** Empty for what is no reason for an alert. */
     private static String subject(Risk.Finding finding) {
         return switch (finding.code()) {
-            case "no-standby", "not-observed" -> "";
+            case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
+            case "no-standby-in-other-zone" -> "zones";
             case "slots-not-ready" -> "slots";
             case "backup-old", "no-backup", "archive-failing" -> "backup";
             default -> finding.severity().equals("critical") ? "failover" : "successor";

@@ -119,6 +119,7 @@ final class ClusterReader {
             member.host().variables().forEach((key, value) -> kept.put(key, value.node()));
             variables.put(id, kept);
         }
+        new ZoneReader(reader).check(primary.get().host(), shared, instances);
         var declared = settings.read(primary.get().host());
         return Optional.of(new DeclaredCluster(
                         new ClusterSpec(

@@ -186,6 +186,8 @@ final class InventoryKeys {
         declare(key("pg_role", HOST, "", "`primary`, `replica`, `offline` or `delayed`, in any case; required."));
         declare(key("pg_offline_query", HOST, false, "Also serve the offline service."));
         declare(key("pg_weight", HOST, 100, "Weight in HAProxy."));
+        declare(key(
+                "zone", HOST, "", "Group of hosts that can fail together, such as a rack or an availability zone."));
         declare(key("patroni_tags", HOST, "", "Patroni's tags, such as `nofailover`."));
         declare(key("pg_upstream", HOST, "", "Server to stream from; on the primary it makes a standby cluster.")
                 .shownAs(settings -> settings.inside().upstream()));

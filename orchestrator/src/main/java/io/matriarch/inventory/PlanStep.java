@@ -92,6 +92,7 @@ public sealed interface PlanStep {
             }
         });
         instance.delay().map(late -> "by " + InstanceTags.words(late)).ifPresent(words::add);
+        instance.zone().map(zone -> "zone " + zone).ifPresent(words::add);
         words.addAll(instance.patroni().words());
         return word(instance.role()) + (words.isEmpty() ? "" : " (" + String.join(", ", words) + ")");
     }

@@ -57,7 +57,8 @@ final class TagReader {
                         .map(Math::toIntExact)
                         .orElse(InstanceTags.DEFAULT_WEIGHT),
                 Optional.of(patroni(member, members)).filter(some -> !some.equals(PatroniTags.NONE)),
-                host.get("pg_delay").flatMap(value -> delay(member, value)));
+                host.get("pg_delay").flatMap(value -> delay(member, value)),
+                new ZoneReader(reader).read(host));
         return Optional.of(tags).filter(some -> !some.equals(InstanceTags.NONE));
     }
 

@@ -316,6 +316,10 @@ public record ClusterState(
      * of all others that may, so that writes wait for the first that comes, when it was the only one. Nobody's, where nobody had to yet.
      */
     public StandbySet standbysUnder(InstanceId next) {
+        return Zones.of(this).restrict(next, standbysInAnyZone(next));
+    }
+
+    private StandbySet standbysInAnyZone(InstanceId next) {
         var others = standbys.without(next);
         if (!others.isEmpty() || standbys.isEmpty()) {
             return others;

@@ -327,7 +327,7 @@ final class Evolution {
     private static ClusterState withStandbysOf(ClusterState state, InstanceId next) {
         return state.isQuorum() && state.leader().isPresent()
                 ? state.but()
-                        .standbys(state.standbys()
+                        .standbys(Zones.of(state)
                                 .afterSwitchover(state.leader().get().instance(), next))
                         .build()
                 : state;

@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param instances without their own PostgreSQL settings
  * @param change the detaching of synchronous standbys that was in progress
  * @param request set where an operator asked for the change
+ * @param zones absent where zones have no effect
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DecisionInputs(
@@ -37,10 +39,43 @@ public record DecisionInputs(
         Optional<Suspicion> suspicion,
         Optional<LeadershipChange> change,
         Optional<Request> request,
-        Observed observed) {
+        Observed observed,
+        Optional<ZonePolicy> zones) {
 
     public DecisionInputs {
         instances = List.copyOf(instances);
+    }
+
+    /** Without a zone policy. */
+    public DecisionInputs(
+            Duration rto,
+            long rpoBytes,
+            Epoch epoch,
+            Leadership leader,
+            List<InstanceState> instances,
+            StandbySet standbys,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<UpstreamSpec> upstream,
+            Optional<Suspicion> suspicion,
+            Optional<LeadershipChange> change,
+            Optional<Request> request,
+            Observed observed) {
+        this(
+                rto,
+                rpoBytes,
+                epoch,
+                leader,
+                instances,
+                standbys,
+                paused,
+                system,
+                upstream,
+                suspicion,
+                change,
+                request,
+                observed,
+                Optional.empty());
     }
 
     /** The arguments of {@code switchover} or {@code failover}. */

@@ -52,6 +52,18 @@ public record InstanceSpec(
         return role.delay(tags.orElse(InstanceTags.NONE));
     }
 
+    /** The zone of its host. */
+    public Optional<String> zone() {
+        return tags.flatMap(InstanceTags::zone);
+    }
+
+    /** The same in that zone. */
+    public InstanceSpec inZone(String zone) {
+        var old = tags.orElse(InstanceTags.NONE);
+        var moved = new InstanceTags(old.offlineQuery(), old.weight(), old.patroni(), old.delay(), Optional.of(zone));
+        return new InstanceSpec(id, address, role, Optional.of(moved), own);
+    }
+
     /** Whether it may ever take over. */
     public boolean mayLead() {
         return role.mayLead() && !patroni().nofailover();

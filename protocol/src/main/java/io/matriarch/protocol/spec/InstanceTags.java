@@ -11,12 +11,16 @@ import java.util.Optional;
  * @param weight its share of a service's connections, 0 to 255 ({@code pg_weight})
  * @param patroni absent when none of them is set
  * @param delay how much later than its leader one applies what is committed that is declared delayed ({@code pg_delay}); absent for the usual
+ * @param zone the group of hosts that can fail together with its host ({@code zone})
  */
 public record InstanceTags(
         boolean offlineQuery,
         int weight,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PatroniTags> patroni,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> delay) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> delay,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> zone) {
+
+    public static final String ZONE_RULE = "a name of at most 63 letters, digits and . _ : / -";
 
     public static final int DEFAULT_WEIGHT = 100;
 
@@ -34,6 +38,16 @@ public record InstanceTags(
     /** With the usual delay, where there is one. */
     public InstanceTags(boolean offlineQuery, int weight, Optional<PatroniTags> patroni) {
         this(offlineQuery, weight, patroni, Optional.empty());
+    }
+
+    /** Without a zone. */
+    public InstanceTags(boolean offlineQuery, int weight, Optional<PatroniTags> patroni, Optional<Duration> delay) {
+        this(offlineQuery, weight, patroni, delay, Optional.empty());
+    }
+
+    /** {@code text}, if it follows {@link #ZONE_RULE}. */
+    public static Optional<String> zoneName(String text) {
+        return Optional.of(text).filter(name -> name.matches("[\\w.:/-]{1,63}"));
     }
 
     /** A delay for people, in the largest unit of which it is a whole number. */

@@ -54,6 +54,20 @@ public record NamedSetting<T>(
             "Whether standbys keep copies of users' replication slots, and a switchover waits for them.",
             "true or false",
             NamedSetting::flag);
+    public static final NamedSetting<CrossZoneSync> CROSS_ZONE_SYNC = declare(
+            "pg_cross_zone_sync",
+            "off",
+            "In quorum mode, whether synchronous standbys are outside the primary's `zone`: `off`, `prefer` or `require`.",
+            CrossZoneSync.RULE,
+            CrossZoneSync::of);
+
+    public static final NamedSetting<String> PREFERRED_ZONE = declare(
+            "pg_preferred_zone",
+            "",
+            "The `zone` whose standbys are promoted first.",
+            InstanceTags.ZONE_RULE,
+            InstanceTags::zoneName);
+
     public static final NamedSetting<String> SSH_HOST = declare(
             "ansible_host",
             "",
@@ -139,7 +153,8 @@ public record NamedSetting<T>(
 
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
-        return List.of(TLS, TLS_NAMES, REST_TLS, REST_USER).contains(this);
+        return List.of(CROSS_ZONE_SYNC, PREFERRED_ZONE, TLS, TLS_NAMES, REST_TLS, REST_USER)
+                .contains(this);
     }
 
     /** Every one, in the order of the reference. */

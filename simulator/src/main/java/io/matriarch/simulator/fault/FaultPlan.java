@@ -13,9 +13,15 @@ import java.util.List;
  * @param standbyCluster whether it is a standby of a server outside, until somebody declares it to be none any more
  * @param whileBuilding whether the faults begin with the trial; otherwise they do when the cluster is whole
  * @param faults by time
+ * @param zones of its hosts
  */
 public record FaultPlan(
-        int nodes, int offline, boolean standbyCluster, boolean whileBuilding, List<PlannedFault> faults) {
+        int nodes,
+        int offline,
+        boolean standbyCluster,
+        boolean whileBuilding,
+        List<PlannedFault> faults,
+        ZoneLayout zones) {
 
     public static final int LEAST_NODES = 2;
     public static final int MOST_NODES = 9;
@@ -41,6 +47,11 @@ public record FaultPlan(
         faults = faults.stream().sorted(Comparator.comparing(PlannedFault::at)).toList();
     }
 
+    /** For hosts without zones. */
+    public FaultPlan(int nodes, int offline, boolean standbyCluster, boolean whileBuilding, List<PlannedFault> faults) {
+        this(nodes, offline, standbyCluster, whileBuilding, faults, ZoneLayout.NONE);
+    }
+
     /** Faults that begin when the cluster is whole, all of whose instances may lead. */
     public FaultPlan(int nodes, List<PlannedFault> faults) {
         this(nodes, 0, false, false, faults);
@@ -60,11 +71,11 @@ public record FaultPlan(
 
     /** The plan with other faults. */
     public FaultPlan with(List<PlannedFault> others) {
-        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, others);
+        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, others, zones);
     }
 
     /** The plan for a cluster of another size, all of whose instances may lead. */
     public FaultPlan on(int otherNodes) {
-        return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults);
+        return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones);
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.text.NearMiss;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ final class PlanReader {
             "settings",
             "nodes",
             "offline",
+            "zones",
+            "cross_zone_sync",
             "standby_cluster",
             "while_building",
             "faults");
@@ -67,7 +70,12 @@ final class PlanReader {
                 duration("settings.pg_rto", settings.path("pg_rto")).filter(this::isRto),
                 whole("settings.pg_rpo", settings.path("pg_rpo"), 0),
                 new FaultPlan(
-                        nodes, offline, standbyCluster, flag("while_building", root.path("while_building")), faults),
+                        nodes,
+                        offline,
+                        standbyCluster,
+                        flag("while_building", root.path("while_building")),
+                        faults,
+                        zones(root)),
                 workload(settings));
         return errors.isEmpty() ? Optional.of(stored) : Optional.empty();
     }
@@ -116,6 +124,24 @@ final class PlanReader {
                 "expected the number of offline instances, from 0 to %d; two instances must remain eligible for promotion"
                         .formatted(most));
         return 0;
+    }
+
+    private ZoneLayout zones(JsonNode root) {
+        var count = root.path("zones");
+        var word = root.path("cross_zone_sync");
+        if (count.isMissingNode() && word.isMissingNode()) {
+            return ZoneLayout.NONE;
+        }
+        var sync = CrossZoneSync.of(word.asText("off"))
+                .or(() -> refuse("cross_zone_sync", word, "expected " + CrossZoneSync.RULE));
+        if (count.isInt() && count.intValue() >= ZoneLayout.LEAST && count.intValue() <= FaultPlan.MOST_NODES) {
+            return new ZoneLayout(count.intValue(), sync.orElse(CrossZoneSync.OFF));
+        }
+        refuse(
+                "zones",
+                count,
+                "expected the number of zones, from %d to %d".formatted(ZoneLayout.LEAST, FaultPlan.MOST_NODES));
+        return ZoneLayout.NONE;
     }
 
     private boolean flag(String path, JsonNode node) {

@@ -28,6 +28,10 @@ final class PlanWriter {
         if (stored.plan().offline() > 0) {
             into.put("offline", stored.plan().offline());
         }
+        var zones = stored.plan().zones();
+        if (zones.count() > 0) {
+            into.put("zones", zones.count()).put("cross_zone_sync", zones.sync().word());
+        }
         if (stored.plan().standbyCluster()) {
             into.put("standby_cluster", true);
         }

@@ -67,7 +67,18 @@ public record Profile(
         /** As {@link #CASCADE}, with no orchestrator. */
         UNATTENDED_CASCADE,
         /** One fault that costs a leader its place, and the decider changes at steps of the failover. */
-        HAND_OVER
+        HAND_OVER,
+        /** All hosts of one of three zones fail at once, with {@code pg_cross_zone_sync: require}. */
+        ZONE_LOSS,
+        /** As {@link #ZONE_LOSS}, with no orchestrator. */
+        UNATTENDED_ZONE_LOSS,
+        /** As {@link #CASCADE}, in the cluster of {@link #ZONE_LOSS}. */
+        ZONED_CASCADE;
+
+        /** Whether the hosts of its plans have zones. */
+        public boolean hasZones() {
+            return this == ZONE_LOSS || this == UNATTENDED_ZONE_LOSS || this == ZONED_CASCADE;
+        }
     }
 
     /** So that two may lead beside the leader: what a fault costs and may cost is said of such clusters. */
@@ -190,7 +201,7 @@ public record Profile(
         var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
-                offline,
+                style.hasZones() ? 0 : offline,
                 standbyClusters,
                 style == Style.BUILDING,
                 switch (style) {
@@ -198,7 +209,7 @@ public record Profile(
                     case SINGLE -> List.of(single(chance, room));
                     case SINGLE_AND_PROMOTION -> singleAndPromotion(chance, room);
                     case PAIR -> pair(chance, room);
-                    case CASCADE -> cascade(chance, room);
+                    case CASCADE, ZONED_CASCADE -> cascade(chance, room);
                     case MOMENTS -> moments(chance, room);
                     case SWARM, BUILDING -> swarm(chance, room);
                     case STALLS -> Stalls.draw(kinds, chance, room);
@@ -206,7 +217,11 @@ public record Profile(
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
                     case HAND_OVER ->
                         UnattendedPlans.interrupted(moments(chance, room).getFirst(), chance, room);
-                });
+                    case ZONE_LOSS -> ZonePlans.loss(single(chance, room), chance);
+                    case UNATTENDED_ZONE_LOSS ->
+                        UnattendedPlans.throughout(ZonePlans.loss(single(chance, room), chance), chance, room);
+                },
+                style.hasZones() ? ZonePlans.LAYOUT : ZoneLayout.NONE);
     }
 
     private PlannedFault single(Chance chance, Duration room) {
@@ -378,6 +393,19 @@ public record Profile(
                         .filter(kind -> kind.area() != FaultArea.ORCHESTRATOR
                                 && (kind.area() != FaultArea.OPERATOR || kind == FaultKind.PAUSE))
                         .toList());
+        var zoneLoss = "all hosts of one of three zones fail at once";
+        add(all, inQuorumMode("zone-loss", zoneLoss, Style.ZONE_LOSS, ZonePlans.KINDS));
+        add(
+                all,
+                inQuorumMode(
+                        "zone-loss-no-orchestrator",
+                        zoneLoss + " while all orchestrators are lost",
+                        Style.UNATTENDED_ZONE_LOSS,
+                        ZonePlans.KINDS));
+        add(
+                all,
+                inQuorumMode(
+                        "zone-cascade", "two to six faults in a cluster of three zones", Style.ZONED_CASCADE, every));
         for (var area : FaultArea.values()) {
             var name = area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {

@@ -11,5 +11,9 @@ public enum Target {
     /** Every node. */
     ALL,
     /** The node whose agent holds the decider key; {@link #CANDIDATE} while none does. */
-    DECIDER
+    DECIDER,
+    /** Every node in the zone of {@link #LEADER}; only that one in a plan without zones. */
+    LEADER_ZONE,
+    /** Every node in the zone of the best standby outside the leader's; {@link #CANDIDATE} in a plan without zones. */
+    OTHER_ZONE
 }

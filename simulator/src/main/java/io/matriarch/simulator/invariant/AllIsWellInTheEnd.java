@@ -222,6 +222,7 @@ final class AllIsWellInTheEnd implements Checker {
         var others = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
                 .filter(instance -> Declared.toAcknowledge(instance.spec()))
+                .filter(instance -> !DeclaredZones.isTooNear(state, leader.instance(), instance.id()))
                 .filter(instance -> state.instances().size() > 3 || Declared.toLead(instance.spec()))
                 .map(InstanceState::id)
                 .toList();

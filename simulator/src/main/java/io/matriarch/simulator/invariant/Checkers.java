@@ -116,6 +116,7 @@ public final class Checkers implements History.Listener {
                 new EndOfWalIsWhatWasFound(verdicts),
                 new RestartsAreAffirmed(scene, verdicts),
                 new WhatIsAcknowledgedIsHeld(scene, disks, rpo, verdicts),
+                new CommitsReachAnotherZone(scene, disks, rpo, verdicts),
                 new ReplayIsLiveState(verdicts),
                 new ChangesAreTimedRight(scene, verdicts),
                 new OldLeaderIsGone(scene, verdicts),

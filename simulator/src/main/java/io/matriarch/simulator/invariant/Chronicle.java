@@ -38,6 +38,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,8 @@ final class Chronicle {
     private Epoch highest = Epoch.NONE;
     private boolean paused;
     private boolean quorum;
+    private String crossZoneSync = "off";
+    private final SortedMap<InstanceId, InstanceSpec> declared = new TreeMap<>();
 
     /** The change of leader under way. */
     private Optional<OperationId> change = Optional.empty();
@@ -74,15 +77,22 @@ final class Chronicle {
 
     void on(ClusterEvent event) {
         switch (event) {
-            case ClusterRegistered e -> quorum = e.settings().rpoBytes() == 0;
+            case ClusterRegistered e -> {
+                quorum = e.settings().rpoBytes() == 0;
+                crossZoneSync = DeclaredZones.sync(e.settings());
+            }
             case ClusterReconfigured e -> {
+                crossZoneSync = DeclaredZones.sync(e.settings());
                 quorum = e.settings().rpoBytes() == 0;
                 counted = quorum ? counted : StandbySet.NONE;
             }
             case ClusterPaused _ -> paused = true;
             case ClusterResumed _ -> paused = false;
             case InstanceRemoved e -> members.remove(e.instance());
-            case InstanceAdded e -> members.put(e.instance().id(), Membership.EXPECTED);
+            case InstanceAdded e -> {
+                members.put(e.instance().id(), Membership.EXPECTED);
+                declared.put(e.instance().id(), e.instance());
+            }
             case InstanceJoined e -> members.put(e.instance(), Membership.JOINED);
             case InstanceLost e -> members.put(e.instance(), Membership.LOST);
             case LeaderSuspected _ -> {
@@ -186,7 +196,14 @@ final class Chronicle {
         var others = new TreeSet<>(counted.standbys());
         leader.ifPresent(others::add);
         others.remove(next);
+        if (!crossZoneSync.equals("off")) {
+            others.removeIf(id -> zoneOf(id).equals(zoneOf(next)));
+        }
         return new StandbySet((others.size() + 1) / 2, others);
+    }
+
+    private Optional<String> zoneOf(InstanceId id) {
+        return Optional.ofNullable(declared.get(id)).flatMap(InstanceSpec::zone);
     }
 
     /** Whether another may be on the way to lead. */

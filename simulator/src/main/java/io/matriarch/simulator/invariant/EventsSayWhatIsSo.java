@@ -218,7 +218,9 @@ final class EventsSayWhatIsSo implements Checker {
     private Optional<String> ofStandbys(StandbySetChosen chosen) {
         var before = scene.journal().map(ClusterState::standbys).orElseThrow().standbys();
         var after = chosen.standbys().standbys();
-        var told = Arrays.stream(chosen.reason().split(", ")).collect(Collectors.toSet());
+        var told = Arrays.stream(chosen.reason().split(", "))
+                .map(this::withoutZones)
+                .collect(Collectors.toSet());
         var come = after.stream().filter(id -> !before.contains(id)).map(id -> id + " is streaming");
         var gone = before.stream().filter(id -> !after.contains(id)).map(id -> id + " stopped streaming");
         var changed = Stream.concat(come, gone).collect(Collectors.toSet());
@@ -227,6 +229,23 @@ final class EventsSayWhatIsSo implements Checker {
                 : Optional.of(
                         "the synchronous standbys changed from %s to %s, which does not match the recorded reason: %s"
                                 .formatted(before, after, chosen.reason()));
+    }
+
+    /** A reason that names zones as the usual one for the same change, provided that the declaration bears it out. */
+    private String withoutZones(String reason) {
+        var state = scene.journal().orElseThrow();
+        var primary = state.leader().orElseThrow().instance();
+        var isRequired = DeclaredZones.sync(state.settings()).equals("require");
+        for (var id : state.instances().keySet()) {
+            var isNear = DeclaredZones.isTooNear(state, primary, id);
+            if (isNear && reason.equals(id + " is in the primary's zone")) {
+                return id + " stopped streaming";
+            }
+            if (!isNear && isRequired && reason.equals(id + " is required because it is in another zone")) {
+                return id + " is streaming";
+            }
+        }
+        return reason;
     }
 
     /** Whether that may have been the last word of {@code instance} when it was decided; whoever was not heard at all may have said anything. */

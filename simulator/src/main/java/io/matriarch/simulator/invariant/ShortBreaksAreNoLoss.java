@@ -67,7 +67,7 @@ final class ShortBreaksAreNoLoss implements Checker {
                         "the journal records an empty synchronous standby set although pg_rpo is 0");
             }
             for (var gone : missing(state.get().standbys(), chosen.standbys())) {
-                if (mayBeCounted(state.get(), gone)) {
+                if (mayBeCounted(state.get(), gone) && !yieldsToAnotherZone(state.get(), gone, chosen.standbys())) {
                     judge(atNanos, writer, state.get(), gone, "is removed from the synchronous standby set");
                 }
             }
@@ -88,6 +88,13 @@ final class ShortBreaksAreNoLoss implements Checker {
                     "%s is recorded as joined, but %s never reported it as streaming"
                             .formatted(joined, leader.instance()));
         }
+    }
+
+    /** One in the primary's zone is counted only until those of another zone are. */
+    private static boolean yieldsToAnotherZone(ClusterState state, InstanceId gone, StandbySet next) {
+        var primary = state.leader().orElseThrow().instance();
+        return DeclaredZones.isTooNear(state, primary, gone)
+                && next.standbys().stream().noneMatch(id -> DeclaredZones.isTooNear(state, primary, id));
     }
 
     /** Who never leads is counted only until others are there. */

@@ -11,6 +11,8 @@ public final class Feasibility {
 
     private static final String NOBODY_OUTSIDE = "a live run has no external upstream for a standby cluster";
 
+    private static final String NO_ZONES = "the hosts of a live run have no zones";
+
     private Feasibility() {}
 
     /** Why it cannot be done as planned; empty when it can. */
@@ -23,6 +25,9 @@ public final class Feasibility {
 
     /** Why there can be no such cluster; empty when there can. */
     public static Optional<String> obstacle(FaultPlan plan) {
+        if (plan.zones().count() > 0) {
+            return Optional.of(NO_ZONES);
+        }
         return plan.standbyCluster() ? Optional.of(NOBODY_OUTSIDE) : Optional.empty();
     }
 
@@ -100,9 +105,9 @@ public final class Feasibility {
         var kinds = profile.kinds().stream()
                 .filter(kind -> obstacle(kind).isEmpty())
                 .toList();
-        if (profile.standbyClusters()) {
-            throw new IllegalArgumentException(
-                    "%s is not supported with --live: %s".formatted(profile.name(), NOBODY_OUTSIDE));
+        if (profile.standbyClusters() || profile.style().hasZones()) {
+            throw new IllegalArgumentException("%s is not supported with --live: %s"
+                    .formatted(profile.name(), profile.standbyClusters() ? NOBODY_OUTSIDE : NO_ZONES));
         }
         if (kinds.isEmpty() && !profile.kinds().isEmpty()) {
             throw new IllegalArgumentException("%s is not supported with --live: %s"

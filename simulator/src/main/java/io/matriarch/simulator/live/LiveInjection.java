@@ -230,8 +230,8 @@ final class LiveInjection {
 
     private List<LabHost> hostsOf(Target target) {
         return switch (target) {
-            case LEADER -> List.of(leader());
-            case CANDIDATE, DECIDER ->
+            case LEADER, LEADER_ZONE -> List.of(leader());
+            case CANDIDATE, DECIDER, OTHER_ZONE ->
                 List.of(toLead().orElseGet(() -> standbys().getFirst()));
             case STANDBY -> List.of(standbys().getLast());
             case ALL -> lab.hosts();

@@ -12,6 +12,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Interior;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
@@ -398,7 +399,23 @@ final class Injection {
                         .filter(holder -> !DeciderKeys.isOrchestrator(holder))
                         .map(holder -> List.of(world.node(InstanceId.parse(holder))))
                         .orElseGet(() -> nodesOf(Target.CANDIDATE));
+            case LEADER_ZONE -> zoneOf(leader());
+            case OTHER_ZONE -> {
+                var others = new ArrayList<>(standbys());
+                others.removeAll(zoneOf(leader()));
+                yield zoneOf(others.getFirst());
+            }
         };
+    }
+
+    private List<Node> zoneOf(Node member) {
+        var zone = world.spec.instance(member.instance()).flatMap(InstanceSpec::zone);
+        return zone.isEmpty()
+                ? List.of(member)
+                : world.spec.instances().stream()
+                        .filter(instance -> instance.zone().equals(zone))
+                        .map(instance -> world.node(instance.id()))
+                        .toList();
     }
 
     private Node leader() {

@@ -58,7 +58,7 @@ final class Members {
                         seq == preferred ? tagged(PREFERRED) : copied ? tagged(COPIED) : Optional.empty()));
             }
         }
-        return members;
+        return members.stream().map(plan.zones()::place).toList();
     }
 
     private static PatroniTags tags(

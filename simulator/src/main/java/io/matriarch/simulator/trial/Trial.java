@@ -96,6 +96,7 @@ public final class Trial implements TrialRunner {
             // is built.
             var usual = settings.isUsual()
                     && !plan.whileBuilding()
+                    && plan.zones().count() == 0
                     && plan.nodes() - plan.offline() > FaultPlan.LEAST_NODES;
             var disks = new WorldDisks(this::node);
             checkers = plan.agentsDecide()
@@ -275,9 +276,10 @@ public final class Trial implements TrialRunner {
             checkers.end(new WorldTruth(world, view(), seed % REREAD_EVERY == 0));
         }
 
-        /** Only where nothing else is wrong: for what is, that has been enough. Its steps assume small transactions. */
+        /** Only where nothing else is wrong: for what is, that has been enough. Its steps assume small transactions, and no zones. */
         private void sayFarewell() {
             if (seed % FAREWELL_EVERY == 0
+                    && plan.zones().count() == 0
                     && settings.workload().writeBytesPerSecond() == 0
                     && violations.isEmpty()
                     && !world.isStandby()

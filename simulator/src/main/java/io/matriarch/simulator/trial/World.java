@@ -84,7 +84,7 @@ final class World {
                 : Optional.empty();
         spec = new ClusterSpec(
                 CLUSTER,
-                declared(settings.cluster()),
+                declared(plan.zones().declaredIn(settings.cluster())),
                 Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
         bounds = settings.bounds();
         for (var instance : spec.instances()) {

@@ -110,7 +110,7 @@ class PlanFileTest {
                         "x.json: settings.ttl: '3': unknown field",
                         "x.json: nodes: '20': expected the number of instances, from 2 to 9",
                         "x.json: faults[0].fault: 'host-crushed': unknown fault; did you mean host-crashed?",
-                        "x.json: faults[1].target: 'boss': expected one of the targets leader, candidate, standby, all, decider",
+                        "x.json: faults[1].target: 'boss': expected one of the targets leader, candidate, standby, all, decider, leader_zone, other_zone",
                         "x.json: faults[2]: 'clock-rate': rate 7.0 must be from 0.5 to 2",
                         "x.json: faults[3].target: 'leader': unknown field",
                         "x.json: faults[3].at: '-1s': expected a duration such as 12.345s, 200ms or PT12.345S",
@@ -127,7 +127,7 @@ class PlanFileTest {
                         "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
                                 + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
                                 + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
-                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over,"
+                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
                                 + " postgres, node, network, etcd, orchestrator, operator, or the name of a fault",
                         "x.json: seed: '1.5': expected an integer",
                         "x.json: settings.pg_rto: '30': expected a duration such as 12.345s, 200ms or PT12.345S",
