@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.callback.CallbackRunner;
 import io.matriarch.agent.logs.LogKeeper;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backrest;
@@ -173,6 +174,7 @@ public final class AgentMain {
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
                 var address = new AddressKeeper(config.instance(), claims, ticker, troubles);
                 var etcd = new EtcdUpkeep(lease, claims::compacts, troubles, ticker, Pause.real());
+                var callbacks = new CallbackRunner(config.instance(), home.directory(), account, troubles);
                 var poolers = new PoolerExporter(home.directory(), waiting, troubles);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
                 var _ = LogKeeper.start(home.directory(), Pause.real())) {
@@ -189,7 +191,15 @@ public final class AgentMain {
                     lease,
                     admission,
                     guardian,
-                    new Around(sidecars, address, poolers, logs, extensions, etcd, troubles),
+                    new Around(
+                            sidecars,
+                            address,
+                            poolers,
+                            logs,
+                            extensions,
+                            etcd,
+                            new Callbacks(callbacks::call),
+                            troubles),
                     home.data().resolve("pg_wal"),
                     build(),
                     ticker,

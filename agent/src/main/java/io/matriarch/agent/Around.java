@@ -20,6 +20,7 @@ record Around(
         LogShipper logs,
         ExtensionInstaller extensions,
         EtcdUpkeep etcd,
+        Callbacks callbacks,
         Troubles troubles) {
 
     /** From now on {@code ear} hears what is wrong around PostgreSQL, each time that it changes, and of software that has come. */
@@ -34,6 +35,7 @@ record Around(
         var config = state.config();
         poolers.consider(config);
         logs.consider(config);
+        callbacks.consider(state);
         etcd.consider(config.settings(), state.pledge().isToLead());
         if (sidecars.hasBegun() || !mayFindItselfLeading(state)) {
             sidecars.consider(new Situation(

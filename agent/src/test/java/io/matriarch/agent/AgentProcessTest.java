@@ -104,7 +104,8 @@ class AgentProcessTest {
                     lease,
                     new EtcdAdmission(EtcdAccess.OPEN),
                     guardian,
-                    new Around(sidecars, address, poolers, logs, extensions, space, troubles),
+                    new Around(
+                            sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), troubles),
                     base,
                     "build",
                     ticker,

@@ -82,6 +82,18 @@ public record NamedSetting<T>(
             "Login that may sudo to `matriarch.ssh.user` without a password.",
             "the name of an OS user",
             matching("[A-Za-z_][A-Za-z0-9_.@-]{0,63}"));
+    public static final NamedSetting<List<String>> ON_START = callback("on_start", "PostgreSQL has started");
+
+    public static final NamedSetting<List<String>> ON_STOP = callback("on_stop", "PostgreSQL has stopped");
+
+    public static final NamedSetting<List<String>> ON_RESTART = callback("on_restart", "a requested restart has ended");
+
+    public static final NamedSetting<List<String>> ON_RELOAD =
+            callback("on_reload", "changed parameters have been reloaded");
+
+    public static final NamedSetting<List<String>> ON_ROLE_CHANGE =
+            callback("on_role_change", "the instance has been promoted or demoted");
+
     public static final NamedSetting<Boolean> ETCD_COMPACTION = declare(
             "pg_etcd_compaction",
             "true",
@@ -167,6 +179,15 @@ public record NamedSetting<T>(
         var setting = new NamedSetting<>(key, byDefault, meaning, key + " is " + rule, parser);
         DECLARED.add(setting);
         return setting;
+    }
+
+    private static NamedSetting<List<String>> callback(String action, String occasion) {
+        return declare(
+                "pg_callback_" + action,
+                "",
+                "Command run on the host when " + occasion + ".",
+                CommandLine.RULE,
+                CommandLine::words);
     }
 
     private static Function<String, Optional<String>> matching(String pattern) {

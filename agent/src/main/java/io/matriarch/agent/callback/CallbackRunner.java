@@ -1,0 +1,57 @@
+package io.matriarch.agent.callback;
+
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Starts the declared command of a callback and returns at once. A failure is a note on the instance until that callback next succeeds. */
+public final class CallbackRunner implements AutoCloseable {
+
+    private static final Duration LEAST_TIME = Duration.ofSeconds(2);
+
+    private final OsAccount account;
+    private final InstanceId instance;
+    private final Troubles troubles;
+    private final CallbackQueue transitions;
+
+    /** Apart, so that a reload does not kill a command that is moving an address. */
+    private final CallbackQueue reloads;
+
+    /** @param directory the working directory of the commands */
+    public CallbackRunner(InstanceId instance, Path directory, OsAccount account, Troubles troubles) {
+        this(instance, directory, account, troubles, LEAST_TIME);
+    }
+
+    CallbackRunner(InstanceId instance, Path directory, OsAccount account, Troubles troubles, Duration leastTime) {
+        this.instance = instance;
+        this.account = account;
+        this.troubles = troubles;
+        this.transitions = new CallbackQueue(directory, leastTime, this::ended);
+        this.reloads = new CallbackQueue(directory, leastTime, this::ended);
+    }
+
+    public void call(Callback callback, ClusterSettings settings) {
+        var queue = callback.action() == Callback.Action.ON_RELOAD ? reloads : transitions;
+        callback.command(settings, instance.cluster())
+                .ifPresentOrElse(
+                        command -> queue.add(callback, account.command(command)),
+                        () -> ended(callback, Optional.empty()));
+    }
+
+    private void ended(Callback callback, Optional<String> failure) {
+        troubles.tell(
+                callback.key(),
+                failure.map(why -> AgentReport.ADVICE + "%s on %s %s".formatted(callback.key(), instance, why)));
+    }
+
+    @Override
+    public void close() {
+        transitions.close();
+        reloads.close();
+    }
+}
