@@ -48,6 +48,7 @@
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
     <akka.persistence.jdbc.version>5.2.1</akka.persistence.jdbc.version>
+    <akka.projection.version>1.4.0</akka.projection.version>
 
     <archunit.version>1.4.2</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -342,6 +343,16 @@
         <groupId>com.lightbend.akka</groupId>
         <artifactId>akka-persistence-jdbc_${scala.binary.version}</artifactId>
         <version>${akka.persistence.jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka</groupId>
+        <artifactId>akka-projection-core_${scala.binary.version}</artifactId>
+        <version>${akka.projection.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka</groupId>
+        <artifactId>akka-projection-jdbc_${scala.binary.version}</artifactId>
+        <version>${akka.projection.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

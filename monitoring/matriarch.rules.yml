@@ -17,6 +17,13 @@ groups:
           summary: "The CA expires in {{ $value | humanizeDuration }}, and with it every certificate that it has issued"
           description: "A CA is not renewed. Change it as docs/security.md describes."
 
+      - alert: WebhookFailing
+        expr: max by (webhook) (matriarch_webhook_failing_seconds) > 300
+        labels: { severity: warning }
+        annotations:
+          summary: "The endpoint of webhook {{ $labels.webhook }} has accepted no event for {{ $value | humanizeDuration }}"
+          description: "Its events wait in the journal. The orchestrator's log has the reason."
+
       - alert: FailoverRefused
         expr: increase(matriarch_failover_refusals_total[10m]) > 0
         labels: { severity: critical }
@@ -46,6 +53,14 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} could not fail over automatically now"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: NoStandbyInOtherZone
+        expr: max by (cls) (matriarch_risk_findings{about="zones"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cls }} has no synchronous standby outside the primary's zone"
+          description: "Commits wait, or are in one zone only. Run `matriarch risk {{ $labels.cls }}`."
 
       - alert: FailoverWouldBeSlow
         expr: max by (cls) (matriarch_risk_findings{about="successor"}) > 0

@@ -35,6 +35,14 @@
       <artifactId>akka-persistence-jdbc_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.lightbend.akka</groupId>
+      <artifactId>akka-projection-core_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.lightbend.akka</groupId>
+      <artifactId>akka-projection-jdbc_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
     </dependency>

@@ -71,7 +71,8 @@ final class ConfigReader {
                                 "cluster.etcd-namespace",
                                 "a key prefix that starts with a slash, such as /pg/",
                                 text -> SettingReader.matching(text, "/[\\x21-\\x7E]{0,255}"))),
-                tls());
+                tls(),
+                new WebhookReader(settings).read());
         refuseAnOpenApi(config);
         refuseAJournalThatOthersCannotShare(config);
         return config;

@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.tls.TlsSettings;
+import io.matriarch.webhook.Webhook;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,24 @@ public record MatriarchConfig(
         Monitoring monitoring,
         Dns dns,
         Cluster cluster,
-        TlsSettings tls) {
+        TlsSettings tls,
+        List<Webhook> webhooks) {
+
+    /** Without webhooks. */
+    public MatriarchConfig(
+            Path dataDirectory,
+            Http http,
+            Journal journal,
+            Etcd etcd,
+            Ssh ssh,
+            Node node,
+            Postgres postgres,
+            Monitoring monitoring,
+            Dns dns,
+            Cluster cluster,
+            TlsSettings tls) {
+        this(dataDirectory, http, journal, etcd, ssh, node, postgres, monitoring, dns, cluster, tls, List.of());
+    }
 
     /** Where the server writes the root certificates. */
     public Path caFile() {

@@ -82,6 +82,21 @@ final class SettingReader {
         }
     }
 
+    /** A list of objects; empty when there is none. Its value is never shown. */
+    List<? extends Config> objects(String key, String rule) {
+        keysRead.add(key);
+        try {
+            return isGiven(key) ? given.getConfigList(key) : List.of();
+        } catch (ConfigException.WrongType notThat) {
+            refuse(key, given.getValue(key).origin().lineNumber(), "", "expected " + rule);
+            return List.of();
+        }
+    }
+
+    void refuse(String key, int line, String shown, String rule) {
+        errors.add(new ConfigError(file, ConfigLoader.ROOT + "." + key, ConfigLoader.line(line), shown, rule));
+    }
+
     void refuse(String key, String rule) {
         var value = isGiven(key) ? given.getValue(key) : null;
         errors.add(new ConfigError(

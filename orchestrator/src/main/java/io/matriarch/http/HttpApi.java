@@ -11,6 +11,7 @@ import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -157,6 +158,11 @@ public final class HttpApi implements AutoCloseable {
 
         public InetSocketAddress address() {
             return binding.localAddress();
+        }
+
+        /** Adds {@code meters} to {@code /metrics}. */
+        public void export(MeterBinder meters) {
+            api.metrics.export(meters);
         }
 
         List<Route> routes() {

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -71,6 +72,10 @@ final class Metrics implements AutoCloseable {
                 .description("Write outage of the last failover or switchover")
                 .baseUnit("seconds")
                 .register(registry);
+    }
+
+    void export(MeterBinder meters) {
+        meters.bindTo(registry);
     }
 
     void reportCaExpiry(Instant notAfter) {

@@ -39,6 +39,8 @@ import io.matriarch.ssh.SshConnector;
 import io.matriarch.ssh.SshHandoverHosts;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsEndpoint;
+import io.matriarch.webhook.Webhook;
+import io.matriarch.webhook.Webhooks;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -86,9 +88,14 @@ public final class Orchestrator implements AutoCloseable {
      * @throws IllegalStateException when a part does not start, with the reason
      */
     public static Orchestrator start(OrchestratorSettings settings) {
+        return start(settings, List.of());
+    }
+
+    /** The same with webhooks. */
+    public static Orchestrator start(OrchestratorSettings settings, List<Webhook> webhooks) {
         var orchestrator = new Orchestrator();
         try {
-            orchestrator.open(settings);
+            orchestrator.open(settings, webhooks);
             return orchestrator;
         } catch (RuntimeException failed) {
             orchestrator.close();
@@ -96,7 +103,7 @@ public final class Orchestrator implements AutoCloseable {
         }
     }
 
-    private void open(OrchestratorSettings settings) {
+    private void open(OrchestratorSettings settings, List<Webhook> hooks) {
         var encryption = SecretEncryption.open(
                 settings.journal(),
                 settings.journal().canBeShared() && !settings.seeds().isEmpty(),
@@ -114,7 +121,9 @@ public final class Orchestrator implements AutoCloseable {
                 keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
         var clustering = keep(Clustering.of(settings, journal));
         var peerTls = PeerTls.setup(authority, secrets, settings.remoteHost(), SecureChance.system());
+        var webhooks = keep(new Webhooks(hooks, journal.dataSource(), InstantSource.system(), Pause.real()));
         var system = startAkka(settings, encryption, clustering, peerTls);
+        webhooks.sendFrom(system);
         keep(SharedKeyAgreement.begin(encryption, system, Pause.real()));
         var chance = RandomGenerator.of("L64X128MixRandom");
         var hosts = new SshHandoverHosts(connector, settings.installation());
@@ -154,6 +163,7 @@ public final class Orchestrator implements AutoCloseable {
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
+        http.export(webhooks);
         address = http.address();
         becomeReady(clusters, blocking);
         keep(SignpostKeeper.start(

@@ -65,7 +65,7 @@ public final class Server {
         ConfigWarnings.of(config).forEach(warning -> LOG.warn("{}; {}", warning.message(), warning.remedy()));
         try {
             var agent = ShippedAgent.extractTo(config.dataDirectory().resolve("agent"));
-            var orchestrator = Orchestrator.start(settings(config, agent));
+            var orchestrator = Orchestrator.start(settings(config, agent), config.webhooks());
             agent.removeOtherBuilds();
             CaFile.write(config.caFile(), orchestrator.trustedPem());
             var stopping = new AtomicBoolean();

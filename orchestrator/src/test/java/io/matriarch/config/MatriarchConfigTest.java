@@ -93,7 +93,8 @@ class MatriarchConfigTest {
                         "tls.ca-certificate-file",
                         "tls.ca-key-file",
                         "tls.trusted-file",
-                        "tls.validity");
+                        "tls.validity",
+                        "webhooks");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.journal.Transactions;
+import io.matriarch.persistence.projection.Subscriptions;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.persistence.token.JdbcTokenStore;
@@ -69,6 +70,7 @@ class JournalCopyIT {
             new JdbcTokenStore(running.database.dataSource())
                     .create(token, new Attribution("root", Optional.empty(), Optional.empty()));
             new JdbcAuditLog(running.database.dataSource()).export(true);
+            new Subscriptions(running.database.dataSource()).register("webhook|pager", Instant.EPOCH);
             state = running.state(cluster);
             backup.write(
                     out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);
@@ -86,7 +88,7 @@ class JournalCopyIT {
         var migrated = JournalCopy.migrate(original, shared, Progress.NONE);
         assertThat(migrated.events()).containsExactly(Map.entry(CLUSTER, state.sequence()));
         assertThat(migrated.rows())
-                .containsKeys("event_journal", "event_tag", "snapshot", "matriarch_secret")
+                .containsKeys("event_journal", "event_tag", "snapshot", "matriarch_secret", "matriarch_offset")
                 .doesNotContainValue(0L);
 
         var file = new BackupFile(directory.resolve("shared.bak"));

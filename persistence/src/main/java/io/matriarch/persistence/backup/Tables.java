@@ -24,9 +24,9 @@ final class Tables implements Rows {
 
     private static final String PREFIX = "matriarch_";
 
-    /** The schema history belongs to one database; the others describe running orchestrators and their requests. */
+    /** The schema history belongs to one database; the others describe running orchestrators, their requests and their projections. */
     private static final List<String> NOT_COPIED =
-            List.of("matriarch_schema", "matriarch_orchestrator", "matriarch_request");
+            List.of("matriarch_schema", "matriarch_orchestrator", "matriarch_request", "matriarch_projection");
 
     private static final int FETCH_ROWS = 200;
 
