@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster in quorum mode with callbacks, a webhook, and its hosts in the zones a, a and b. Prints the times that docs/hooks.md and docs/zones.md
- * quote. Needs root.
+ * A cluster in quorum mode with callbacks, a webhook, and its hosts in the zones a, a and b. Prints the times of its
+ * failovers. Needs root.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -42,7 +42,7 @@ final class ZoneRisk {
                                             .formatted(primary))
                             : Risk.Finding.warning(
                                     "no-standby-in-other-zone",
-                                    "no standby outside the zone of %s is synchronous, so the loss of that zone would lose commits"
+                                    "no standby outside the zone of %s is synchronous, so commits are in that zone only"
                                             .formatted(primary)));
         }
         return apart.isEmpty() || !survivesHostLoss ? Optional.empty() : afterZoneLoss(running);

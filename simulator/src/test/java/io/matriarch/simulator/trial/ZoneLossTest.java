@@ -2,15 +2,19 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlanError;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -37,25 +41,61 @@ final class ZoneLossTest {
         return ((PlanReading.Read) PlanFile.read("plan.json", json)).plan().plan();
     }
 
-    /** Three hosts in the zones a, b and a. The link to the other zone stalls, the primary's zone is lost, and an operator forces a failover. */
-    private static FaultPlan stalledLinkThenLoss(String sync) {
-        return plan("""
-                { "nodes": 3, "zones": 2, "cross_zone_sync": "%s", "faults": [
-                  {"at": "2s", "lasts": "1.5s", "fault": "replication-broken", "target": "other_zone"},
-                  {"at": "3s", "lasts": "18s", "fault": "power-lost", "target": "leader_zone"},
-                  {"at": "15s", "fault": "forced-failover"} ] }
-                """.formatted(sync));
+    /** What pg-sim-2, the only instance of zone b, has and does while zone a is down. */
+    private static final class Survivor implements History.Listener {
+
+        private final List<Lsn> acknowledged = new ArrayList<>();
+        private Lsn received = Lsn.ZERO;
+        private boolean promoted;
+        private boolean zoneIsBack;
+
+        @Override
+        public void on(long atNanos, Happening happening) {
+            zoneIsBack |= happening instanceof Happening.FaultEnded ended
+                    && ended.fault().fault() instanceof Fault.PowerLost;
+            if (zoneIsBack) {
+                return;
+            }
+            if (happening instanceof Happening.WriteAcknowledged write) {
+                acknowledged.add(write.end());
+            } else if (happening instanceof Happening.Heard(var _, var report)
+                    && report.instance().seq() == 2) {
+                promoted |= report.postgres().mayBeWritable();
+                received = promoted ? received : report.postgres().position().orElse(received);
+            }
+        }
+
+        long missingWrites() {
+            assertThat(acknowledged).isNotEmpty();
+            return acknowledged.stream().filter(end -> !received.isAtLeast(end)).count();
+        }
     }
 
+    /** Three hosts in the zones a, b and a. The link to b stalls, and then a is lost with the primary. */
+    private static Survivor stalledLinkThenLoss(String sync, long seed) {
+        var plan = plan("""
+                { "nodes": 3, "zones": 2, "cross_zone_sync": "%s", "faults": [
+                  {"at": "2s", "lasts": "1.5s", "fault": "replication-broken", "target": "other_zone"},
+                  {"at": "3s", "lasts": "15s", "fault": "power-lost", "target": "leader_zone"} ] }
+                """.formatted(sync));
+        var survivor = new Survivor();
+        var result = TRIAL.run(QUORUM, plan, seed, History.Precision.MOMENTS, survivor);
+        assertThat(result.violations()).isEmpty();
+        assertThat(result.losses()).isEmpty();
+        return survivor;
+    }
+
+    /** Without the setting the policy rightly promotes nobody: the writes come back only with the zone. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void noWriteIsLostWithTheSettingAndSomeAreWithoutIt(long seed) {
-        var with = run(stalledLinkThenLoss("require"), seed);
-        var without = run(stalledLinkThenLoss("off"), seed);
+    void everyAcknowledgedWriteOutlivesTheZoneOnlyWithTheSetting(long seed) {
+        var with = stalledLinkThenLoss("require", seed);
+        var without = stalledLinkThenLoss("off", seed);
 
-        assertThat(with.violations()).isEmpty();
-        assertThat(with.losses()).isEmpty();
-        assertThat(without.losses()).anyMatch(loss -> loss.writes() > 0);
+        assertThat(with.missingWrites()).isZero();
+        assertThat(with.promoted).isTrue();
+        assertThat(without.missingWrites()).isPositive();
+        assertThat(without.promoted).isFalse();
     }
 
     @ParameterizedTest
