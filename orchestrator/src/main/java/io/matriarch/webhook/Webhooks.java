@@ -50,7 +50,7 @@ public final class Webhooks implements MeterBinder, AutoCloseable {
     }
 
     private static String subscription(Webhook webhook) {
-        return "webhook|" + webhook.name();
+        return "webhook-" + webhook.name();
     }
 
     /** Sends whenever this orchestrator is the oldest of its cluster. Starts nothing if there is no webhook. */

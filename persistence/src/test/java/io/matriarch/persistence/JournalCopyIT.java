@@ -70,7 +70,7 @@ class JournalCopyIT {
             new JdbcTokenStore(running.database.dataSource())
                     .create(token, new Attribution("root", Optional.empty(), Optional.empty()));
             new JdbcAuditLog(running.database.dataSource()).export(true);
-            new Subscriptions(running.database.dataSource()).register("webhook|pager", Instant.EPOCH);
+            new Subscriptions(running.database.dataSource()).register("webhook-pager", Instant.EPOCH);
             state = running.state(cluster);
             backup.write(
                     out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);
