@@ -10,8 +10,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -23,12 +23,6 @@ import java.util.zip.CRC32C;
  * @see <a href="https://github.com/postgres/postgres/blob/REL_15_STABLE/src/include/catalog/pg_control.h">pg_control.h</a>
  */
 final class ControlBytes {
-
-    /**
-     * Where the checksum lies on a 64-bit machine, by layout: 1300 is PostgreSQL 13 to 16. The fields below have the same place in all of
-     * them: 17 has put wal_level into padding, and 18 has added default_char_signedness behind them.
-     */
-    private static final Map<Integer, Integer> CHECKSUMS = Map.of(1_300, 288, 1_700, 288, 1_800, 292);
 
     private static final int SYSTEM = 0;
     private static final int LAYOUT = 8;
@@ -96,13 +90,29 @@ final class ControlBytes {
     }
 
     private static boolean isWhole(ByteBuffer bytes) {
-        var checksum = CHECKSUMS.get(bytes.getInt(LAYOUT));
-        if (checksum == null || bytes.limit() < checksum + Integer.BYTES) {
+        var offset = checksumOffset(bytes.getInt(LAYOUT));
+        if (offset.isEmpty()) {
+            return false;
+        }
+        var checksum = offset.getAsInt();
+        if (bytes.limit() < checksum + Integer.BYTES) {
             return false;
         }
         var sum = new CRC32C();
         sum.update(bytes.slice(0, checksum));
         return (int) sum.getValue() == bytes.getInt(checksum);
+    }
+
+    /**
+     * Where the checksum lies on a 64-bit machine, by layout: 1300 is PostgreSQL 13 to 16. The fields that are read have the same place in all of
+     * them: 17 has put wal_level into padding, and 18 has added default_char_signedness behind them.
+     */
+    private static OptionalInt checksumOffset(int layout) {
+        return switch (layout) {
+            case 1_300, 1_700 -> OptionalInt.of(288);
+            case 1_800 -> OptionalInt.of(292);
+            default -> OptionalInt.empty();
+        };
     }
 
     private static SortedMap<String, Integer> settings(ByteBuffer bytes) {
