@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * The credentials for write requests to the agents' REST port. The settings have {@link NamedSetting#REST_USER} exactly if those requests
- * are enabled. Earlier releases ignored both keys, so a literal that cannot be used is a notice and no error.
+ * are enabled. Earlier releases ignored both keys, so a value that cannot be used is a notice and no error.
  */
 final class RestLogin {
 
@@ -47,8 +47,9 @@ final class RestLogin {
     private Optional<Secret> password(Value value) {
         Optional<Secret> password = Optional.empty();
         if (value.node() instanceof YamlNode.Scalar scalar) {
-            password = (SecretReference.of(scalar).isPresent()
-                            ? reader.secret(value, "must be a password")
+            var reference = SecretReference.of(scalar);
+            password = (reference.isPresent()
+                            ? reader.secretIfAvailable(value, reference.get())
                             : Optional.of(scalar.text())
                                     .filter(text -> scalar.literal() || !(text.contains("{{") || text.contains("{%"))))
                     .filter(text -> !text.isEmpty())
@@ -58,7 +59,7 @@ final class RestLogin {
             reader.findings()
                     .adjusted(
                             value,
-                            "patroni_password is empty, a template or not text; patronictl cannot change this cluster");
+                            "patroni_password is empty, a template, an unavailable secret or not text; patronictl cannot change this cluster");
         } else if (password.get().equals(PIGSTY_DEFAULT)) {
             reader.findings()
                     .adjusted(

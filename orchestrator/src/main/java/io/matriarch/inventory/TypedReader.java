@@ -119,6 +119,15 @@ final class TypedReader {
         }
     }
 
+    /** Empty, and no error, if the caller has not supplied it. */
+    Optional<String> secretIfAvailable(Value value, SecretReference reference) {
+        try {
+            return withoutNul(value, secrets.resolve(reference).value());
+        } catch (SecretSource.Unavailable unavailable) {
+            return Optional.empty();
+        }
+    }
+
     private static final String QUOTE_IT = "YAML does not parse this value as a string; put it in quotes";
 
     private Optional<String> plain(Value value, String text) {

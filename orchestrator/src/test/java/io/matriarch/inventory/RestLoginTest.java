@@ -19,6 +19,8 @@ class RestLoginTest {
             patroni_password: Patroni.API                           | postgres:Patroni.API | published default
             patroni_username: dba                                   |                      | no effect without
             patroni_password: '{{ vault_patroni }}'                 |                      | a template
+            patroni_password: !vault 'not decrypted'                |                      | an unavailable secret
+            patroni_password: "{{ lookup('env', 'UNSET') }}"        |                      | an unavailable secret
             patroni_password: ''                                    |                      | is empty
             patroni_username: '{{ who }}', patroni_password: s3cret |                      | this value is ignored
             """)
