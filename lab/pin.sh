@@ -28,11 +28,11 @@ else
     fail "$product is neither a jar nor a checkout of Matriarch"
 fi
 
-mkdir -p "$copy/app/target" "$copy/app/src/main"
+mkdir -p "$copy/app/target" "$copy/app/src/main" "$copy/console"
 ln -s app "$copy/simulator" # where older launchers look
 cp -r "$home/lab" "$home/bench" "$home/scripts" "$launcher" "$copy"
 cp "$jar" "$copy/app/target/matriarch.jar"
 # The launcher rebuilds when one of these is newer than the jar.
-touch --date=@0 "$copy/pom.xml" "$copy/app/pom.xml" "$copy/app/src/main"
+touch --date=@0 "$copy/pom.xml" "$copy/app/pom.xml" "$copy/app/src/main" "$copy"/console/{package.json,build.js}
 chmod -R a+rX "$copy"
 "$copy/matriarch" --version >/dev/null || fail "$jar does not run"
