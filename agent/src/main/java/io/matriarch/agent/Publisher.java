@@ -158,9 +158,9 @@ final class Publisher {
                 PATIENCE);
     }
 
-    /** Looked for by the leader, and only where patronictl is meant to make changes. */
+    /** Looked for by the leader. */
     private List<RestRequest.Key> overwritten(Due due) {
-        var leader = due.leader().filter(_ -> due.config().patroni().isPresent());
+        var leader = due.leader();
         if (!leader.equals(guarded)) {
             guarded = leader;
             foreign = new ForeignWrites();

@@ -59,6 +59,10 @@ final class PatronictlSystemIT {
     void writesNeedTheDeclaredCredentials() throws Exception {
         var mark = ops.mark();
         assertThat(patronictl("pause")).contains("405", "declares no patroni_password");
+        assertThat(patronictl("edit-config", "--force", "--quiet", "--set", "ttl=66"))
+                .contains("Configuration changed");
+        ops.await("the refusal", () -> ops.events(mark, "command-refused").size() == 1);
+        assertThat(patronictl("show-config")).doesNotContain("ttl: 66");
         ops.redeclare(
                 "pgbackrest_enabled:",
                 "patroni_username: dba\n        patroni_password: %s\n        pgbackrest_enabled:".formatted(PASSWORD));
@@ -116,6 +120,7 @@ final class PatronictlSystemIT {
     @Test
     @Order(4)
     void schedulesListsAndFlushes() throws Exception {
+        var mark = ops.mark();
         var next = ops.standbys().getFirst();
         var tomorrow = Instant.now()
                 .plus(Duration.ofDays(1))
@@ -140,7 +145,7 @@ final class PatronictlSystemIT {
                         Instant.now().plusSeconds(10).toString()))
                 .contains("Switchover scheduled");
         ops.await("the switchover", () -> ops.primary().equals(next));
-        assertThat(ops.events(1, "command-refused"))
+        assertThat(ops.events(mark, "command-refused"))
                 .noneMatch(event -> event.path("code").asText().equals("unsupported"));
     }
 

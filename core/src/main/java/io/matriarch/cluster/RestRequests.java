@@ -31,7 +31,8 @@ public final class RestRequests {
 
     /** @param agent the instance whose agent has accepted the request */
     public static Step of(ClusterState state, InstanceId agent, RestRequest request) {
-        if (state.settings().declared(NamedSetting.REST_USER).isEmpty()) {
+        if (!(request instanceof RestRequest.Overwritten)
+                && state.settings().declared(NamedSetting.REST_USER).isEmpty()) {
             return reply(RestReply.Status.REFUSED, "the inventory declares no patroni_password");
         }
         return switch (request) {

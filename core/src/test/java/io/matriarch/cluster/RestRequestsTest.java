@@ -40,6 +40,12 @@ class RestRequestsTest {
     }
 
     @Test
+    void aWriteToEtcdIsRecordedAsRefusedEvenWithoutCredentials() {
+        assertThat(result(new RestRequest.Overwritten(RestRequest.Key.CONFIG)))
+                .isInstanceOf(ClusterCommand.Unsupported.class);
+    }
+
+    @Test
     void anAgentRestartsOnlyItsOwnInstance() {
         declareCredentials();
         assertThat(result(new RestRequest.Maintain(Maintenance.Restart.of(instance(1), false), Optional.empty())))

@@ -24,7 +24,7 @@ public final class ForeignWrites {
 
     private boolean hasWritten;
 
-    /** Which keys in {@code found} hold somebody else's value. */
+    /** Which keys in {@code found} another client has written. */
     public List<RestRequest.Key> in(Map<String, String> found) {
         var foreign = new ArrayList<RestRequest.Key>();
         if (hasWritten && !isOwn(CONFIG, found)) {
