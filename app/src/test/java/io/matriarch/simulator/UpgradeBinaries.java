@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * PostgreSQL 15, 18 and others side by side, as a distribution has them. Three programs of 18 are scripts that run the real one, and can be made to fail
  * or to wait.
  */
-final class UpgradeBinaries implements AutoCloseable {
+public final class UpgradeBinaries implements AutoCloseable {
 
     @SuppressWarnings("InlineFormatString") // a script of its own
     private static final String WRAPPER = """
@@ -35,7 +35,7 @@ final class UpgradeBinaries implements AutoCloseable {
 
     private final Path root;
 
-    UpgradeBinaries(List<Integer> others) throws IOException {
+    public UpgradeBinaries(List<Integer> others) throws IOException {
         root = Files.createTempDirectory(Path.of("/tmp"), "matriarch-versions-");
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.setPosixFilePermissions(Files.createDirectory(flags()), PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -73,7 +73,7 @@ final class UpgradeBinaries implements AutoCloseable {
                         "PostgreSQL %s is not installed; ./dev system installs it".formatted(major)));
     }
 
-    Path bin(int major) {
+    public Path bin(int major) {
         return root.resolve(major + "/bin");
     }
 

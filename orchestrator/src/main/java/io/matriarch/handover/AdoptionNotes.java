@@ -4,6 +4,7 @@ import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.protocol.spec.ClusterSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** What does not carry over from a running cluster, or behaves differently afterwards. */
@@ -20,6 +21,10 @@ final class AdoptionNotes {
             "ignore_slots");
 
     private static final List<String> TIMINGS = List.of("ttl", "loop_wait", "retry_timeout");
+
+    private static final Map<String, String> COUNTERPARTS = Map.of(
+            "postgresql.callbacks", "; declare them as pg_callback_on_role_change and so on",
+            "restapi.authentication", "; declare patroni_username and patroni_password");
 
     private final ClusterSpec spec;
     private final ClusterSurvey survey;
@@ -70,7 +75,8 @@ final class AdoptionNotes {
                 .flatMap(own -> own.localKeys().stream());
         Stream.concat(dynamic, local)
                 .distinct()
-                .forEach(key -> notes.add("Patroni's %s does not carry over".formatted(key)));
+                .forEach(key -> notes.add(
+                        "Patroni's %s does not carry over%s".formatted(key, COUNTERPARTS.getOrDefault(key, ""))));
         noteIf(
                 !patroni.dynamic().path("slots").isEmpty(),
                 "Patroni's permanent slots are kept, but one that is dropped is not created again");

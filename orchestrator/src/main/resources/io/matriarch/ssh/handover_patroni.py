@@ -272,11 +272,21 @@ def start() -> None:
     await_cluster(dcs, f"Patroni has joined as {name}; see {saved()['unit'] or saved()['log']}", has_joined)
 
 
+def version_problems(config: "Json") -> "list[str]":
+    """After a major upgrade Patroni would join the running server, and fail to start it again."""
+    program = os.path.join(config["postgresql"].get("bin_dir") or "", "postgres")
+    major = Path(DATA, "PG_VERSION").read_text().strip()
+    if re.search(r"\(PostgreSQL\) " + major + r"(\D|$)", run(program, "--version") or ""):
+        return []
+    return [f"the data are of PostgreSQL {major}, but {program} is not; change Patroni's postgresql.bin_dir"]
+
+
 def describe_saved() -> None:
     process = saved()
     verb = "enable" if process["enabled"] else ""
     problems = unit_problems(process["unit"], verb) if verb else []
-    print(json.dumps(description(configuration(process), process["dynamic"], [], problems)))
+    config = configuration(process)
+    print(json.dumps(description(config, process["dynamic"], [], problems + version_problems(config))))
 
 
 def with_running(action: "Callable[[Json], None]") -> None:

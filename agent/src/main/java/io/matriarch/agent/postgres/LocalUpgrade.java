@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradedData;
@@ -109,13 +110,13 @@ final class LocalUpgrade implements UpgradeSteps {
                 throw new IOException(
                         "%s is not a data directory of PostgreSQL %s".formatted(home.data(), order.from()));
             }
-            if (!files.mayRename(home.data()) || !Files.exists(home.data().resolve("postgresql.conf"))) {
-                throw new IOException(
-                        "%s must contain postgresql.conf, be neither a mount point nor a link, and lie in a directory that %s can write to"
-                                .formatted(home.data(), account.name()));
-            }
+            var layout = new UpgradeLayout(home.data(), files, account);
+            layout.requireMovable();
             try {
-                return rehearsal().check();
+                return rehearsal()
+                        .check(layout.warnings(
+                                order.from(),
+                                settings.cluster().value(NamedSetting.WAL).isPresent()));
             } finally {
                 files.deleteTree(directories.work());
             }
@@ -144,8 +145,8 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private void install(UpgradePrograms programs) throws IOException {
-            programs.sync(directories.fresh());
             directories.carryOverFiles();
+            programs.sync(directories.fresh());
             directories.install();
         }
 

@@ -97,7 +97,7 @@ final class UpgradeDirectories {
         Files.deleteIfExists(old().resolve("postmaster.pid"));
     }
 
-    /** Configuration, certificates and whatever else an operator keeps at the top of the data directory. */
+    /** Configuration, certificates, logs and whatever else is kept in the data directory beside PostgreSQL's own files. */
     void carryOverFiles() throws IOException {
         try (var entries = Files.list(old())) {
             for (var entry : entries.toList()) {
@@ -106,6 +106,24 @@ final class UpgradeDirectories {
                         && !NOT_CARRIED_OVER.matcher(name).matches()) {
                     Files.deleteIfExists(fresh().resolve(name));
                     files.copy(entry, fresh().resolve(name));
+                } else if (Files.isDirectory(entry) && !Files.exists(fresh().resolve(name))) {
+                    linkTree(entry, fresh().resolve(name));
+                }
+            }
+        }
+    }
+
+    /** With hard links, because clients wait and a log directory may be large. */
+    private void linkTree(Path from, Path to) throws IOException {
+        try (var tree = Files.walk(from)) {
+            for (var entry : tree.toList()) {
+                var copy = to.resolve(from.relativize(entry));
+                if (Files.isSymbolicLink(entry)) {
+                    Files.createSymbolicLink(copy, Files.readSymbolicLink(entry));
+                } else if (Files.isDirectory(entry)) {
+                    files.directory(copy);
+                } else {
+                    Files.createLink(copy, entry);
                 }
             }
         }

@@ -38,6 +38,13 @@ final class UpgradePrograms {
             "wal_log_hints",
             "track_commit_timestamp");
 
+    /**
+     * The old server runs from a renamed directory and without standbys, so no setting may name a path in the data directory. Its
+     * socket is in a private directory, and the two relative paths are in {@link UpgradeDirectories#work}.
+     */
+    private static final String OLD_SERVER_OPTIONS = "-c archive_command= -c synchronous_standby_names= -c ssl=off"
+            + " -c logging_collector=off -c hba_file=pg_hba.conf -c ident_file=pg_ident.conf";
+
     private final UpgradeDirectories directories;
     private final Programs old;
     private final Programs fresh;
@@ -93,8 +100,10 @@ final class UpgradePrograms {
                 List.of("--check", "--old-port=" + port, "--new-port=" + (port == PORT ? PORT + 1 : PORT)));
     }
 
-    /** The old server must not wait for an archive that expects it in another directory. Nothing is synced. */
+    /** Nothing is synced. */
     void upgrade() throws IOException {
+        Files.writeString(directories.work().resolve("pg_hba.conf"), "local all all trust\n");
+        Files.writeString(directories.work().resolve("pg_ident.conf"), "");
         pgUpgrade(
                 directories.old(),
                 List.of(
@@ -102,7 +111,7 @@ final class UpgradePrograms {
                         "--jobs=" + Runtime.getRuntime().availableProcessors(),
                         "--old-port=" + PORT,
                         "--new-port=" + PORT,
-                        "--old-options=-c archive_command= -c synchronous_standby_names="));
+                        "--old-options=" + OLD_SERVER_OPTIONS));
     }
 
     private void pgUpgrade(Path from, List<String> more) throws IOException {

@@ -49,7 +49,7 @@ final class UpgradeRehearsal {
     }
 
     /** On every member. Reports all that it finds at once. */
-    StepResult check() throws IOException {
+    StepResult check(List<String> warnings) throws IOException {
         var fresh = programs.fresh();
         var problems = new ArrayList<String>();
         Stream.of("pg_upgrade", "pg_dumpall", "pg_ctl", "psql", "vacuumdb")
@@ -67,10 +67,9 @@ final class UpgradeRehearsal {
         if (!problems.isEmpty()) {
             return StepResult.failed(UpgradeStep.CHECK, String.join("; ", problems));
         }
-        return StepResult.done(
-                UpgradeStep.CHECK,
-                settings.delay().map(_ -> "a delayed standby cannot be linked: it will be cloned").stream()
-                        .toList());
+        var notes = new ArrayList<>(warnings);
+        settings.delay().ifPresent(_ -> notes.add("a delayed standby cannot be linked: it will be cloned"));
+        return StepResult.done(UpgradeStep.CHECK, notes);
     }
 
     /** With {@code -C} the new server reads postgresql.conf and the ALTER SYSTEM settings, and changes nothing. */

@@ -85,6 +85,49 @@ final class UpgradeFilesTest {
                 .hasMessageContaining("lacks the relation file");
     }
 
+    @Test
+    void filesAndDirectoriesThatAreNotPostgresqlsCarryOver() throws IOException {
+        var data = data("host", "data", 15);
+        write(data.resolve("server.key"), "key");
+        write(data.resolve("matriarch.adopted/settings.conf"), "work_mem = '7MB'");
+        write(data.resolve("base/5/1259"), "old catalog");
+        Files.createSymbolicLink(data.resolve("log"), Files.createDirectory(root.resolve("logs")));
+        var directories =
+                new UpgradeDirectories(data, new OperationId("op"), FILES, new Waiting(Ticker.system(), Pause.real()));
+        Files.createDirectory(
+                data("host", directories.fresh().getFileName().toString(), 18).resolve("base"));
+
+        directories.retireData();
+        directories.carryOverFiles();
+        directories.install();
+        directories.delete(directories.old());
+
+        assertThat(data.resolve("PG_VERSION")).hasContent("18");
+        assertThat(data.resolve("server.key")).hasContent("key");
+        assertThat(data.resolve("matriarch.adopted/settings.conf")).hasContent("work_mem = '7MB'");
+        assertThat(data.resolve("log").toRealPath())
+                .isEqualTo(root.resolve("logs").toRealPath());
+        assertThat(data.resolve("base")).isEmptyDirectory();
+    }
+
+    @Test
+    void thePlanWarnsOfWalThatMovesAndOfDebiansPurge() throws IOException {
+        var data = data("host", "data", 15);
+        Files.createSymbolicLink(data.resolve("pg_wal"), Path.of("/wal"));
+        var debian = new UpgradeLayout(Path.of("/var/lib/postgresql/15/unused"), FILES, ACCOUNT);
+
+        assertThat(new UpgradeLayout(data, FILES, ACCOUNT).warnings(15, false))
+                .singleElement()
+                .asString()
+                .contains("moves from /wal");
+        assertThat(new UpgradeLayout(data, FILES, ACCOUNT).warnings(15, true)).isEmpty();
+        assertThat(debian.warnings(15, false))
+                .singleElement()
+                .asString()
+                .contains("do not purge the package postgresql-15");
+        assertThat(debian.warnings(16, false)).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void theOldDirectoryComesBackFromEveryStage(int stage) throws IOException {

@@ -39,7 +39,7 @@ final class AdoptSystemIT {
     @BeforeAll
     void build() throws InterruptedException {
         lab = new AdoptionLab();
-        lab.build();
+        lab.build("");
     }
 
     @AfterEach

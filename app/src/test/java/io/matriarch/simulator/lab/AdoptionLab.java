@@ -51,7 +51,8 @@ final class AdoptionLab implements AutoCloseable {
     private final OrchestratorServer orchestrator =
             new OrchestratorServer(NET.orchestrator(), children, files, api, time);
 
-    void build() throws InterruptedException {
+    /** @param configuration more lines for the orchestrator's */
+    void build(String configuration) throws InterruptedException {
         var etcd = new Etcd.Member(NET.etcd(1), NET.addressOfEtcd(1), 2379, 2380, Namespaces.inside(NET.etcd(1)));
         namespaces.add(etcd.name(), etcd.address());
         new Etcd(children, Programs.find(), account, files, List.of(etcd), time).start();
@@ -62,7 +63,8 @@ final class AdoptionLab implements AutoCloseable {
         }
         namespaces.add(NET.orchestrator(), NET.addressOfOrchestrator());
         files.write(
-                files.configuration(), LabFiles.configuration(NET, files, account.name(), List.of(etcd), "", TOKEN));
+                files.configuration(),
+                LabFiles.configuration(NET, files, account.name(), List.of(etcd), "", TOKEN) + configuration);
         orchestrator.start();
         startBalancer();
     }

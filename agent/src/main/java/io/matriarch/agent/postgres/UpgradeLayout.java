@@ -1,0 +1,45 @@
+package io.matriarch.agent.postgres;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the place of a data directory, and of the directories in it, means for a major upgrade. Changes nothing. */
+record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
+
+    private static final Path DEBIAN_DATA = Path.of("/var/lib/postgresql");
+
+    /** The upgrade renames the data directory, and a file system that is mounted inside would stay with the old one. */
+    void requireMovable() throws IOException {
+        if (!files.mayRename(data) || !Files.exists(data.resolve("postgresql.conf"))) {
+            throw new IOException(
+                    "%s must contain postgresql.conf, be neither a mount point nor a link, and lie in a directory that %s can write to"
+                            .formatted(data, account.name()));
+        }
+        try (var entries = Files.list(data)) {
+            for (var entry : entries.toList()) {
+                if (DataLocation.isMountPoint(entry)) {
+                    throw new IOException(
+                            entry + " is a mount point; mount it elsewhere and replace it with a symbolic link");
+                }
+            }
+        }
+    }
+
+    /** @param hasWalVolume whether {@code pg_wal_dir} is declared */
+    List<String> warnings(int from, boolean hasWalVolume) throws IOException {
+        var warnings = new ArrayList<String>();
+        var wal = data.resolve("pg_wal");
+        if (Files.isSymbolicLink(wal) && !hasWalVolume) {
+            warnings.add("the WAL moves from %s into the data directory, because pg_wal_dir is not declared"
+                    .formatted(Files.readSymbolicLink(wal)));
+        }
+        if (data.startsWith(DEBIAN_DATA.resolve(Integer.toString(from)))) {
+            warnings.add("the data stay in %s: do not purge the package postgresql-%s, which deletes them"
+                    .formatted(data, from));
+        }
+        return warnings;
+    }
+}
