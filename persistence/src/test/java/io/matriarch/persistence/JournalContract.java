@@ -151,7 +151,7 @@ abstract class JournalContract {
         try (var journal = RunningJournal.start(config)) {
             var actor = journal.cluster(CLUSTER);
             journal.record(actor, STORY.subList(0, 5));
-            var seen = new JournalEventFeed(journal.system)
+            var seen = new JournalEventFeed(journal.system, 2)
                     .from(CLUSTER, 3)
                     .take(6)
                     .runWith(Sink.seq(), journal.system);
