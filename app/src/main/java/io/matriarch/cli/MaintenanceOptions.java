@@ -28,6 +28,6 @@ final class MaintenanceOptions {
     }
 
     MaintenanceOutput output(Shell shell, ClusterName cluster, String nothingToDo) {
-        return new MaintenanceOutput(shell, cluster, output.isJson(), nothingToDo);
+        return new MaintenanceOutput(shell, cluster, output.isJson(), dryRun, nothingToDo);
     }
 }

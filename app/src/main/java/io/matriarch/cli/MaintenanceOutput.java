@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 /**
  * Prints the plan or the result of a restart, a minor upgrade or a scheduled operation. With JSON output, progress goes to stderr.
  *
+ * @param dryRun whether the operation is a rehearsal
  * @param nothingToDo what an answer without events means
  */
-record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, String nothingToDo) {
+record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, boolean dryRun, String nothingToDo) {
 
     /** For the footer of {@code --help}. */
     static final String JSON_HELP =
@@ -39,12 +40,17 @@ record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, String 
         }
     }
 
-    /** @param waited whether its operation was followed to a successful end */
+    /**
+     * @param answer with all events that were followed
+     * @param waited whether its operation was followed to a successful end
+     */
     void result(AnswerBody answer, boolean waited) {
         if (schedule(answer).isPresent()) {
             print(answer, "scheduled");
+        } else if (waited || answer.operation().isEmpty()) {
+            print(answer, dryRun ? "dry-run" : "completed");
         } else {
-            print(answer, waited || answer.operation().isEmpty() ? "completed" : "started");
+            print(answer, "started");
         }
     }
 

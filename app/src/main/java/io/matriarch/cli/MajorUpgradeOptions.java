@@ -1,8 +1,8 @@
 package io.matriarch.cli;
 
 import io.matriarch.http.wire.AnswerBody;
+import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
-import io.matriarch.http.wire.NoBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.Optional;
@@ -61,7 +61,11 @@ final class MajorUpgradeOptions {
         return fallback != null || noFallback || dropSlots;
     }
 
-    /** A dry run is an operation too: the rehearsal. */
+    /** Then a dry run is an operation too: the rehearsal. */
+    boolean starts() {
+        return to != null;
+    }
+
     AnswerBody begin(ServerClient server, ClusterName cluster, MaintenanceOptions common) {
         if (common.at().isPresent()) {
             throw CliFailure.usage("a major upgrade cannot be scheduled with --at");
@@ -80,13 +84,14 @@ final class MajorUpgradeOptions {
                     Optional.of(dropSlots));
             return server.post(path, request, AnswerBody.class);
         }
-        if (dryRun || hasDetails()) {
+        if (hasDetails()) {
             throw CliFailure.usage(
-                    "--dry-run, --fallback, --no-fallback and --drop-slots cannot be used with --confirm or --rollback");
+                    "--fallback, --no-fallback and --drop-slots cannot be used with --confirm or --rollback");
         }
-        if (rollback && !yes) {
+        if (rollback && !yes && !dryRun) {
             throw CliFailure.usage("--rollback discards all writes since the upgrade; confirm with --yes");
         }
-        return server.post(path + (confirm ? "/confirm" : "/rollback"), new NoBody(), AnswerBody.class);
+        return server.post(
+                path + (confirm ? "/confirm" : "/rollback"), new DryRunRequest(Optional.of(dryRun)), AnswerBody.class);
     }
 }

@@ -40,7 +40,7 @@ abstract class OperationCommand extends ChangeCommand {
                         shell(),
                         parting,
                         () -> story.follow(cluster(), answer, timeout == null ? patience() : timeout));
-        output().ifPresent(output -> output.result(answer, !noWait));
+        output().ifPresent(output -> output.result(story.soFar(answer), !noWait));
         return exitCode;
     }
 

@@ -9,6 +9,8 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /** Tells what happens from the moment a command was accepted until its operation has ended, with the time since. */
@@ -22,6 +24,7 @@ final class OperationStory {
     private final ServerClient server;
     private final Shell shell;
     private final EventPrinter printer;
+    private final List<JsonNode> told = new ArrayList<>();
 
     OperationStory(ServerClient server, Shell shell) {
         this.server = server;
@@ -72,6 +75,11 @@ final class OperationStory {
                         .formatted(operation, Amounts.seconds(timeout), cluster));
     }
 
+    /** {@code answer} with all events that have been printed. */
+    AnswerBody soFar(AnswerBody answer) {
+        return new AnswerBody(answer.operation(), answer.sequence(), List.copyOf(told));
+    }
+
     private static int exitCode(OperationEnd end) {
         return switch (end) {
             case OperationEnd.Done done -> ExitCode.DONE;
@@ -80,6 +88,7 @@ final class OperationStory {
     }
 
     private void tell(Instant started, JsonNode event) {
+        told.add(event);
         var since = Duration.between(started, time(event));
         printer.print(String.format(Locale.ROOT, "%+9.3f s  ", since.toNanos() / 1e9), event);
     }

@@ -74,7 +74,7 @@ final class SwitchoverCommand extends OperationCommand {
 
     @Override
     Optional<MaintenanceOutput> output() {
-        return start.text().map(_ -> new MaintenanceOutput(shell(), cluster, dryRun.isJson(), ""));
+        return start.text().map(_ -> new MaintenanceOutput(shell(), cluster, dryRun.isJson(), false, ""));
     }
 
     @Override

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch upgrade pg-test --to 18 --dry-run",
             "  matriarch upgrade pg-test --to 18",
             "  matriarch upgrade pg-test --confirm",
+            "  matriarch upgrade pg-test --rollback --dry-run",
             "",
             "Install the new packages on all hosts first. The standbys are restarted one at a time, then the primary after a switchover.",
             "With --to, writes wait for pg_upgrade instead, and one standby stays on the old version until --confirm or --rollback.",
@@ -50,7 +51,7 @@ final class UpgradeCommand extends OperationCommand {
 
     @Override
     boolean previews(ServerClient server) {
-        if (major.isGiven()) {
+        if (major.starts()) {
             return false;
         }
         if (options.isDryRun()) {

@@ -176,6 +176,9 @@ final class RollingUpgradeSystemIT {
                 "the first restart",
                 () -> !ops.events(mark, "instance-task-completed").isEmpty());
         assertThat(ops.matriarch("upgrade", cluster, "--dry-run").err()).contains("a rolling restart (operation");
+        assertThat(ops.lab.api().cluster().operations())
+                .extracting(operation -> operation.kind())
+                .contains("rolling-restart");
         assertThat(ops.succeed("restart", cluster, "--abort")).contains("rolling restart aborted");
         ops.refuseConnections(first, "OUTPUT", 5432, false);
         ops.awaitHealth();

@@ -267,7 +267,10 @@ final class MajorUpgradeDecider {
                 .inNextEpoch(seen)
                 .withoutOrders()
                 .hold(state.instances().keySet())
-                .at(now, "rolling back: stopping all members"));
+                .at(
+                        now,
+                        "rolling back to %s, which lacks all writes since the upgrade: stopping all members"
+                                .formatted(fallback.get())));
         state.change()
                 .or(() -> state.leader().flatMap(Leadership::unfinished))
                 .flatMap(this::superseded)

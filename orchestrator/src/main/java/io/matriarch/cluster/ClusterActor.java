@@ -333,7 +333,7 @@ public final class ClusterActor
             return Effect().reply(execute.replyTo(), new CommandAnswer.Refused(refusal.get()));
         }
         var decision = ClusterDecider.decide(state, execute.command(), seen, now, surroundings.ids());
-        if (execute.command() instanceof ClusterCommand.Maintain maintain && maintain.dryRun()) {
+        if (execute.command().dryRun()) {
             return Effect().reply(execute.replyTo(), CommandAnswer.preview(lastSequenceNumber(context), decision));
         }
         return switch (decision) {

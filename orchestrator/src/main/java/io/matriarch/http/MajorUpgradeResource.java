@@ -1,6 +1,7 @@
 package io.matriarch.http;
 
 import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -24,12 +25,14 @@ final class MajorUpgradeResource {
         var commands = new CommandResource(gateway);
         return List.of(
                 Route.post(PATH, commands.carryOut(MajorUpgradeResource::start)),
-                Route.post(PATH + "/confirm", commands.carryOut(call -> bare(call, new UpgradeRequest.Confirm()))),
-                Route.post(PATH + "/rollback", commands.carryOut(call -> bare(call, new UpgradeRequest.Rollback()))));
+                Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm()))),
+                Route.post(
+                        PATH + "/rollback", commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback()))));
     }
 
-    private static ClusterCommand bare(Call call, UpgradeRequest request) {
-        return CommandResource.bare(call, new ClusterCommand.UpgradeMajor(request));
+    private static ClusterCommand decision(Call call, UpgradeRequest request) {
+        var body = Bodies.read(call.allowing(), DryRunRequest.class);
+        return new ClusterCommand.UpgradeMajor(request, body.dryRun().orElse(false));
     }
 
     private static ClusterCommand start(Call call) {

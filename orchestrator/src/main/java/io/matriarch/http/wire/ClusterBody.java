@@ -66,6 +66,7 @@ public record ClusterBody(
         return Stream.of(
                         change,
                         upgrade,
+                        state.rollout().flatMap(OperationBody::of).stream(),
                         tasks,
                         removal,
                         state.handover().stream().map(OperationBody::of))

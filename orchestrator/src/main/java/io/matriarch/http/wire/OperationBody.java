@@ -5,7 +5,9 @@ import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.Removal;
+import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,7 +15,7 @@ import java.util.Optional;
 /**
  * Something that was begun and will end.
  *
- * @param kind bootstrap, revocation, failover, switchover, restart, reinit, backup-full, backup-diff, backup-incr, restore, remove, remove-with-data, remove-cluster, adoption, release
+ * @param kind one of the words of the schema {@code Operation} in openapi.json
  * @param instance who shall lead, from whom standbys are taken away, or who is worked on
  */
 public record OperationBody(String id, String kind, Optional<String> instance, Instant startedAt) {
@@ -44,6 +46,14 @@ public record OperationBody(String id, String kind, Optional<String> instance, I
         var kind = upgrade.phase() == UpgradePhase.UNCONFIRMED ? "major-upgrade-unconfirmed" : "major-upgrade";
         return Optional.of(new OperationBody(upgrade.operation().value(), kind, Optional.empty(), upgrade.since()))
                 .filter(_ -> upgrade.phase() != UpgradePhase.CLOSING);
+    }
+
+    /** Only one that was asked for as such, not that of changed parameters. */
+    static Optional<OperationBody> of(Rollout rollout) {
+        return rollout.restart()
+                .map(plan -> plan.scope() == RestartScope.OUTDATED ? "minor-upgrade" : "rolling-restart")
+                .map(kind ->
+                        new OperationBody(rollout.operation().value(), kind, Optional.empty(), rollout.startedAt()));
     }
 
     static OperationBody of(Removal removal) {

@@ -41,6 +41,11 @@ public sealed interface ClusterCommand {
         };
     }
 
+    /** Whether the cluster is to answer with the events that it would record, and to record nothing. */
+    default boolean dryRun() {
+        return false;
+    }
+
     /**
      * Make the cluster what {@code spec} says: register it, add instances, change settings. Instances that the spec lacks stay:
      * only {@link RemoveInstance} lets one go.
@@ -113,8 +118,13 @@ public sealed interface ClusterCommand {
     /** Replace a replica's data directory by a fresh copy of the leader's. */
     record Reinit(InstanceId instance) implements ClusterCommand {}
 
-    /** Start, confirm or roll back a major upgrade. */
-    record UpgradeMajor(UpgradeRequest request) implements ClusterCommand {}
+    /** Start, confirm or roll back a major upgrade. A rehearsal is recorded, so {@link UpgradeRequest.Start} asks for that. */
+    record UpgradeMajor(UpgradeRequest request, boolean dryRun) implements ClusterCommand {
+
+        public UpgradeMajor(UpgradeRequest request) {
+            this(request, false);
+        }
+    }
 
     /** Take a backup of the leader. */
     record Backup(BackupType type) implements ClusterCommand {}
