@@ -2,9 +2,8 @@ package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Account;
+import io.matriarch.installation.Programs;
 import io.matriarch.simulator.lab.LabHost;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,7 +85,11 @@ final class MajorUpgradeSystemIT {
 
         cluster.sql(primary, "select pg_create_logical_replication_slot('feed', 'pgoutput')");
         cluster.awaitSlotCopies();
-        assertSucceeds(cluster.upgrade("--to", "18", "--dry-run"), "slot feed (logical) cannot carry over");
+        assertSucceeds(
+                cluster.upgrade("--to", "18", "--dry-run", "--output", "json"),
+                "slot feed (logical) cannot carry over",
+                "\"status\" : \"dry-run\"",
+                "\"lostSlots\" : [ \"feed (logical)\" ]");
         assertFails(cluster.upgrade("--to", "18"), "feed (logical)", "--drop-slots");
         cluster.sql(primary, "select pg_drop_replication_slot('feed')");
 
@@ -96,6 +99,26 @@ final class MajorUpgradeSystemIT {
 
     @Test
     @Order(2)
+    void isAbortedWhenThePrimaryDoesNotShutDown() throws Exception {
+        var session = cluster.start(primary, 15, "psql", "-c", "select pg_sleep(600)");
+        var backend = "select pid from pg_stat_activity where wait_event = 'PgSleep'";
+        try (var writer = cluster.writer(follower, "stuck")) {
+            cluster.await("the session", () -> !primary.ask(backend).orElse("").isEmpty());
+            Programs.output(List.of("kill", "-STOP", primary.ask(backend).orElseThrow()));
+
+            assertFails(cluster.upgrade("--to", "18"), "aborted");
+
+            cluster.awaitWrites(writer);
+            writer.stop();
+            assertThat(cluster.rowsOf("stuck", cluster.primary())).isGreaterThanOrEqualTo(writer.acknowledged());
+        } finally {
+            session.destroy();
+        }
+        assertBackOn15();
+    }
+
+    @Test
+    @Order(3)
     void isUndoneWhenPgUpgradeFailsAfterLinkingOrIsCancelled() throws Exception {
         cluster.binaries.fail("pg_upgrade");
         try (var writer = cluster.writer(follower, "undone")) {
@@ -117,10 +140,10 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void isUndoneInQuorumModeWhenNoStandbyCanBeLinked() throws Exception {
         try (var writer = cluster.writer(primary, "unlinked")) {
-            assertThat(duringPgUpgrade(() -> obstructLinking(follower)))
+            assertThat(duringPgUpgrade(() -> cluster.obstructLinking(follower, primary)))
                     .contains("no synchronous standby could be upgraded");
             assertNothingFailedOrLost(writer, "unlinked");
         }
@@ -128,7 +151,7 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void isUndoneOnALinkedStandbyWhenTheFallbackIsLost() throws Exception {
         try (var writer = cluster.writer(primary, "unverified")) {
             assertThat(duringPgUpgrade(fallback::crash))
@@ -140,7 +163,7 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void aStandbyTakesOverOn15WhenThePrimaryIsLostDuringPgUpgrade() throws Exception {
         try (var writer = cluster.writer(fallback, "lost")) {
             assertThat(duringPgUpgrade(primary::crash)).contains(primary + " became unreachable");
@@ -153,7 +176,7 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void isRolledBackWhenTheNewVersionDoesNotStart() throws Exception {
         var before = cluster.sql(primary, "select count(*) from written");
         cluster.binaries.fail("postgres");
@@ -165,10 +188,14 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void upgradesInQuorumModeAndRollsBack() throws Exception {
         upgradeUnderLoad("quorum");
         cluster.sql(primary, "insert into written (writer) values ('after')");
+        var next = cluster.nextEvent();
+        assertSucceeds(cluster.upgrade("--rollback", "--dry-run"), "dry run: ", "rolling back to " + fallback);
+        assertSucceeds(cluster.upgrade("--confirm", "--dry-run"), "dry run: ", "upgrading the fallback " + fallback);
+        assertThat(cluster.hasEvent(next, "major-upgrade")).isFalse();
 
         rollBack();
         assertThat(cluster.rowsOf("quorum", fallback)).isPositive();
@@ -178,13 +205,17 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void goesOnInAsyncModeWithoutAStandbyAndAfterAKillOfTheOrchestrator() throws Exception {
         cluster.declare("pg_rpo: \\d+", "pg_rpo: 1048576");
         cluster.binaries.fail("vacuumdb");
+        cluster.sql(primary, """
+                create function refuse() returns event_trigger language plpgsql as $$begin raise 'injected failure'; end$$;
+                create event trigger refuse on ddl_command_start when tag in ('ALTER EXTENSION') execute function refuse()""");
+        var from = cluster.nextEvent();
         try (var writer = cluster.writer(primary, "resumed")) {
             var end = duringPgUpgrade(() -> {
-                obstructLinking(follower);
+                cluster.obstructLinking(follower, primary);
                 cluster.lab.orchestrator().kill();
                 cluster.lab.orchestrator().start();
             });
@@ -193,13 +224,15 @@ final class MajorUpgradeSystemIT {
         }
         cluster.assertIntact(List.of(primary, follower), 18);
         assertThat(isLinked(follower)).isFalse();
-
+        assertThat(cluster.hasEvent(from, "extension update failed: amcheck")).isTrue();
         rollBack();
+        cluster.awaitHealth();
+        cluster.sql(fallback, "drop function refuse cascade");
         assertBackOn15();
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void upgradesInAsyncModeFailsOverAndConfirms() throws Exception {
         cluster.declare("pg_rpo: \\d+", "pg_rpo: 1048576");
         upgradeUnderLoad("async");
@@ -262,17 +295,6 @@ final class MajorUpgradeSystemIT {
         var end = cluster.awaitEnd(from).toString();
         System.out.println(end);
         return end;
-    }
-
-    /** A directory has the name of the archive. */
-    private void obstructLinking(LabHost host) throws IOException {
-        var work = cluster.leftovers(primary).stream()
-                .filter(name -> name.contains("-work-"))
-                .findFirst()
-                .orElseThrow();
-        var directory = cluster.home(host).resolve(work);
-        Files.createDirectories(directory.resolve("new-files.zip"));
-        Account.unprivileged().own(directory);
     }
 
     private Path tableFile(LabHost host) throws Exception {

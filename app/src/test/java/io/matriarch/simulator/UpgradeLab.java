@@ -22,7 +22,6 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -91,6 +90,17 @@ final class UpgradeLab implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    /** A directory gets the name of the archive that {@code host} needs from the primary. */
+    void obstructLinking(LabHost host, LabHost primary) throws IOException {
+        var work = leftovers(primary).stream()
+                .filter(name -> name.contains("-work-"))
+                .findFirst()
+                .orElseThrow();
+        var directory = home(host).resolve(work);
+        Files.createDirectories(directory.resolve("new-files.zip"));
+        Account.unprivileged().own(directory);
     }
 
     void declare(String pattern, String replacement) throws IOException, InterruptedException {
@@ -212,14 +222,8 @@ final class UpgradeLab implements AutoCloseable {
         return lab.api().cluster().sequence() + 1;
     }
 
-    boolean hasEvent(String text) {
-        return lab.api()
-                .events(1)
-                .events()
-                .toString()
-                .toLowerCase(Locale.ROOT)
-                .replace('_', '-')
-                .contains(text);
+    boolean hasEvent(long from, String text) {
+        return lab.api().events(from).events().toString().contains(text);
     }
 
     /** The event that ends an upgrade, from that number on. */
