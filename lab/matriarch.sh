@@ -3,6 +3,7 @@
 # inventory applied over SSH: cluster pg-test.
 #
 #   lab/matriarch.sh up [RPO] [RTO] [TLS]    on hosts that net.sh has made; pg_rpo 0 is quorum mode; pg_tls is true or false
+#   lab/matriarch.sh beside                  on hosts that run patroni.sh's cluster: sshd and an orchestrator, to adopt it
 #   lab/matriarch.sh ready                   whether one leads and all others stream
 #   lab/matriarch.sh switchover              hands over to another
 #   lab/matriarch.sh boot I                  host I, which has crashed, comes back
@@ -97,18 +98,21 @@ start_orchestrator() { # SECONDS to wait for it
     (exec ip netns exec "$(namespace ctl)" "$lab/../matriarch" server --config "$D/matriarch.conf") >>"$D/server.log" 2>&1 &
     wait_for "$1" answers
 }
-up() { # PG_RPO PG_RTO PG_TLS
+install_orchestrator() {
     local host
-    fresh_directory
     mkdir -p /run/sshd "$D/server" "$D/nodes"
     chown postgres "$D/nodes"
     disks
-    start_etcd
     keys
     for host in $LAB_HOSTS; do start_sshd "$host"; done
     configuration >"$D/matriarch.conf"
-    inventory "$1" "$2" "$3" >"$D/inventory.yml"
     start_orchestrator 60
+}
+up() { # PG_RPO PG_RTO PG_TLS
+    fresh_directory
+    start_etcd
+    inventory "$1" "$2" "$3" >"$D/inventory.yml"
+    install_orchestrator
     cli apply "$D/inventory.yml" >"$D/apply.log" 2>&1 || {
         tail "$D/apply.log" >&2
         return 1
@@ -125,6 +129,7 @@ ready() {
 
 case ${1:-} in
     up) up "${2:-1048576}" "${3:-30}" "${4:-true}" ;;
+    beside) install_orchestrator ;;
     ready) ready ;;
     switchover) cli switchover pg-test ;;
     boot)

@@ -4,26 +4,15 @@ import argparse
 import sys
 from pathlib import Path
 
-import compare
 from compare import HOME, chosen_of, say
 from harness.commands import LabError
 from harness.faults import FAULTS
 from harness.hosts import session
 from harness.options import at_least, new_parser
-from lab import System
+from harness.systems import SYSTEMS
 from loaded.measure import PARAMETERS, Measurement, Plan
 from loaded.store import Store
 
-# In the order of measurement: each mode of Matriarch directly before its counterpart.
-SYSTEMS = {
-    system.key: system
-    for system in (
-        compare.SYSTEMS["matriarch-async"],
-        compare.SYSTEMS["patroni-fast"],
-        compare.SYSTEMS["matriarch-quorum"],
-        System("patroni-sync", "Patroni 20/1/3, synchronous", "patroni.sh", ("20", "1", "3", "sync"), "postgres"),
-    )
-}
 TITLES = {key: FAULTS[key].title for key in ("switchover", "postmaster", "host", "cut")}
 
 DESCRIPTION = """\

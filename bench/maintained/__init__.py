@@ -1,0 +1,1 @@
+"""Measures how long writes wait during planned operations on a busy cluster."""

@@ -1,0 +1,112 @@
+"""The command line of `bench/maintenance`."""
+
+import argparse
+import os
+import sys
+import tempfile
+import time
+from contextlib import closing
+from pathlib import Path
+from statistics import median
+
+from compare import HOME, chosen_of, say
+from harness.commands import LabError
+from harness.hosts import Hosts, session
+from harness.monitor import Monitor
+from harness.options import at_least
+from harness.pgbench import initialize
+from harness.systems import SYSTEMS
+from lab import System
+from maintained.clients import Clients, Gap
+from maintained.operations import OPERATIONS, POOLED, Operation
+
+TIMEOUT_S = 300
+DESCRIPTION = """\
+Measures the longest time between two acknowledged writes during a rolling restart, a major upgrade from 15 to 18, and
+the adoption of a Patroni cluster, under pgbench. Needs root."""
+EXAMPLE = "example: bench/maintenance --operations major --only matriarch-async --runs 1"
+
+
+def options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser("bench/maintenance", description=DESCRIPTION, epilog=EXAMPLE)
+    add = parser.add_argument
+    add("--only", type=chosen_of(SYSTEMS), default=list(SYSTEMS), metavar="LIST", help=", ".join(SYSTEMS))
+    add("--operations", type=chosen_of(OPERATIONS), default=[*OPERATIONS], metavar="LIST", help=", ".join(OPERATIONS))
+    add("--runs", type=at_least(1), default=3, metavar="N", help="of each operation (default 3)")
+    add("--scale", type=at_least(1), default=68, metavar="N", help="pgbench scale, 15 MB each (default 68)")
+    add("--rate", type=at_least(1), default=200, metavar="N", help="pgbench transactions a second (default 200)")
+    add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
+    add("--logs", type=Path, default=HOME / "target" / "maintenance", metavar="DIR", help="where logs are saved")
+    return parser.parse_args()
+
+
+def install_side_by_side(hosts: Hosts, directory: Path) -> None:
+    """Matriarch looks for the new version beside the old one."""
+    directory.chmod(0o755)
+    (directory / "15").symlink_to(hosts.pg_bin.parent)
+    (directory / "18").symlink_to(Path(os.environ["NEW_PG_BIN"]).parent)
+    hosts.environment["PG_BIN"] = str(directory / "15" / "bin")
+
+
+def trial(hosts: Hosts, operation: Operation, rate: int) -> Gap:
+    if not hosts.recover("nothing", "", TIMEOUT_S):
+        raise LabError(f"not all standbys were streaming within {TIMEOUT_S} s")
+    is_pooled = operation.port == POOLED
+    targets = hosts.hosts[:1] if is_pooled else hosts.hosts
+    with closing(Clients(hosts, targets, operation.port, rate)) as clients:
+        clients.start_pgbench(targets[0] if is_pooled else hosts.writable()[0])
+        clients.await_steady()
+        since = time.monotonic()
+        operation.run(hosts)
+        return clients.gap_since(since)
+
+
+def measure(hosts: Hosts, system: System, asked: argparse.Namespace) -> dict[str, list[Gap]]:
+    gaps: dict[str, list[Gap]] = {name: [] for name in asked.operations if system.script in OPERATIONS[name]}
+    if not gaps:
+        return gaps
+    say(f"{system.title}: building the cluster")
+    hosts.build(system)
+    try:
+        with closing(Monitor(hosts)) as monitor:
+            initialize(hosts, monitor, asked.scale)
+            hosts.psql(monitor.primary, "checkpoint")
+        for name, results in gaps.items():
+            operation = OPERATIONS[name][system.script]
+            for run in range(asked.runs):
+                if run > 0:
+                    operation.undo(hosts)
+                results.append(trial(hosts, operation, asked.rate))
+                say(f"{system.title}, {name}: {results[-1].seconds:.2f} s, {results[-1].failed_writes} failed writes")
+    finally:
+        hosts.keep_logs(asked.logs / system.key)
+    return gaps
+
+
+def row(name: str, system: System, gaps: list[Gap]) -> str:
+    seconds = [gap.seconds for gap in gaps]
+    spread = f"{median(seconds):.2f} ({min(seconds):.2f}-{max(seconds):.2f})"
+    return f"| {name} | {system.title} | {spread} | {sum(gap.failed_writes for gap in gaps)} |"
+
+
+def main() -> int:
+    asked = options()
+    try:
+        with tempfile.TemporaryDirectory() as versions, session(asked.product.resolve()) as hosts:
+            install_side_by_side(hosts, Path(versions))
+            results = {key: measure(hosts, SYSTEMS[key], asked) for key in asked.only}
+    except KeyboardInterrupt:
+        return 130
+    except (LabError, OSError) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 1
+    print("| operation | cluster | longest write gap, s | failed writes |\n|---|---|--:|--:|")
+    for name in asked.operations:
+        for key, gaps in results.items():
+            if name in gaps:
+                print(row(name, SYSTEMS[key], gaps[name]))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
