@@ -43,6 +43,11 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
                     isIssued ? CERTIFICATE : selfSigned.certificate().toString());
             settings.put(
                     "client_tls_key_file", isIssued ? KEY : selfSigned.key().toString());
+            if (isIssued) {
+                // Without it every reload parses all of the system's CA certificates, also while a switchover holds
+                // clients.
+                settings.put("client_tls_ca_file", ROOTS);
+            }
         }
         var mode = towards(server, clients);
         settings.put("server_tls_sslmode", mode.word());
