@@ -77,7 +77,7 @@ def measure(hosts: Hosts, system: System, asked: argparse.Namespace) -> dict[str
                 if run > 0:
                     operation.undo(hosts)
                 results.append(trial(hosts, operation, asked.rate))
-                say(f"{system.title}, {name}: {results[-1].seconds:.2f} s, {results[-1].failed_writes} failed writes")
+                say(f"{system.title}, {name}: {results[-1].seconds:.2f} s")
     finally:
         hosts.keep_logs(asked.logs / system.key)
     return gaps
@@ -86,7 +86,8 @@ def measure(hosts: Hosts, system: System, asked: argparse.Namespace) -> dict[str
 def row(name: str, system: System, gaps: list[Gap]) -> str:
     seconds = [gap.seconds for gap in gaps]
     spread = f"{median(seconds):.2f} ({min(seconds):.2f}-{max(seconds):.2f})"
-    return f"| {name} | {system.title} | {spread} | {sum(gap.failed_writes for gap in gaps)} |"
+    failed = "" if OPERATIONS[name][system.script].closes_sessions else sum(gap.failed_writes for gap in gaps)
+    return f"| {name} | {system.title} | {spread} | {failed} |"
 
 
 def main() -> int:

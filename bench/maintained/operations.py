@@ -19,6 +19,7 @@ class Operation:
     port: int
     run: Callable[[Hosts], None]
     undo: Callable[[Hosts], None] = nothing
+    closes_sessions: bool = False  # then the client's errors, also on the standbys, say nothing
 
 
 def matriarch(hosts: Hosts, *arguments: str) -> None:
@@ -44,7 +45,7 @@ def adopt(hosts: Hosts) -> None:
 OPERATIONS = {
     "restart": {
         "matriarch.sh": Operation(POOLED, lambda hosts: matriarch(hosts, "restart", "pg-test", "--rolling")),
-        "patroni.sh": Operation(DIRECT, restart_under_patroni),
+        "patroni.sh": Operation(DIRECT, restart_under_patroni, closes_sessions=True),
     },
     "major": {
         "matriarch.sh": Operation(
