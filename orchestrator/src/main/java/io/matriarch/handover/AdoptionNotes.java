@@ -103,10 +103,10 @@ final class AdoptionNotes {
         var primary = survey.primary();
         var role = spec.settings().inside().replicationRole().value();
         notes.add(
-                survey.role(role).isPresent()
+                survey.keepsPassword(role)
                         ? "the role %s keeps its password, stored as SCRAM, and gets pg_monitor and the functions that pg_rewind needs"
                                 .formatted(role)
-                        : "the replication role %s is created".formatted(role));
+                        : "the replication role %s is created if it is missing, and gets a password".formatted(role));
         noteIf(survey.monitoringRole().isEmpty(), "the monitoring role dbuser_monitor is created");
         noteIf(
                 survey.isSynchronous(),

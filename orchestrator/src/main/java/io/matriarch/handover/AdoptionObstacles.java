@@ -87,7 +87,7 @@ final class AdoptionObstacles {
                     "the replication role %s is a superuser, which Matriarch would revoke; set pg_replication_username to a new role"
                             .formatted(name));
             refuseIf(
-                    role.hasPassword() && inUse.isEmpty() && declared.isEmpty(),
+                    survey.keepsPassword(name) && inUse.isEmpty() && declared.isEmpty(),
                     "the password of the replication role %s was not found on the hosts; declare pg_replication_password, or set pg_replication_username to a new role"
                             .formatted(name));
         });

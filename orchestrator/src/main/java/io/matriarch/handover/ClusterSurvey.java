@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /** The surveys of all hosts of a cluster, of which exactly one is a primary. */
 record ClusterSurvey(List<HostSurvey> hosts) {
 
+    /** For clusters whose standbys have no role that can stay. An earlier adoption may have left it, with a password that is gone. */
+    static final String OWN_REPLICATION_ROLE = "matriarch_replicator";
+
     ClusterSurvey {
         hosts = List.copyOf(hosts);
         var primaries = hosts.stream()
@@ -72,6 +75,12 @@ record ClusterSurvey(List<HostSurvey> hosts) {
                         .anyMatch(host -> !host.server().slots().contains(slot)))
                 .map(HostSurvey.Slot::name)
                 .toList();
+    }
+
+    /** Whether the role has a password that the adoption must not replace. */
+    boolean keepsPassword(String role) {
+        return !role.equals(OWN_REPLICATION_ROLE)
+                && role(role).filter(HostSurvey.Role::hasPassword).isPresent();
     }
 
     /** By their names in the secret store. */

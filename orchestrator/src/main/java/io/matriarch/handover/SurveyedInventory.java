@@ -213,7 +213,7 @@ final class SurveyedInventory {
                 .forEach(key -> node.put(key, false));
     }
 
-    /** The one in use if it can stay as it is; otherwise a new one. */
+    /** The one in use if it can stay as it is; otherwise Matriarch's own. */
     private String replicationRole() {
         var inUse = survey.patroni()
                 .map(Patroni::replicationUser)
@@ -223,7 +223,7 @@ final class SurveyedInventory {
         return inUse.flatMap(survey::role)
                 .filter(role -> !role.superuser())
                 .map(HostSurvey.Role::name)
-                .orElse(survey.role("replicator").isEmpty() ? "replicator" : "matriarch_replicator");
+                .orElse(ClusterSurvey.OWN_REPLICATION_ROLE);
     }
 
     private void addParameters(ObjectNode node) {

@@ -138,6 +138,14 @@ class ClusterSurveyTest {
     }
 
     @Test
+    void theRoleOfAnEarlierAdoptionIsUsedAgain() {
+        primary.role = new Role("matriarch_replicator", false, true, Optional.empty());
+
+        assertThat(inventory()).contains("pg_replication_username: \"matriarch_replicator\"");
+        assertThat(obstacles(spec())).isEmpty();
+    }
+
+    @Test
     void whatWouldRestartAStandbyOrLockItOutIsRefused() {
         var before = spec();
         primary.slots.add(new Slot("debezium", true));
