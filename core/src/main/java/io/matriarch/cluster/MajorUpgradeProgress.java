@@ -169,7 +169,7 @@ final class MajorUpgradeProgress {
                 new MajorUpgradeEnded(upgrade.operation(), succeeded, summary, now));
     }
 
-    /** A step for whoever leads: after a failover the new primary gets it. Its failure does not stop the upgrade. */
+    /** A step for the current primary: after a failover the new primary gets it. Its failure does not stop the upgrade. */
     private List<ClusterEvent> onLeader(
             UpgradeStep step, Function<UnaryOperator<UpgradeMove>, List<ClusterEvent>> next) {
         var leader = state.leader().orElseThrow().instance();

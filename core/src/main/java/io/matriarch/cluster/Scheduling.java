@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** Schedules operations, cancels them, and starts them when they are due. */
 final class Scheduling {
 
-    /** For so long a due operation waits for the cluster to be ready. Later than that nobody expects it. */
+    /** How long a due operation waits for the cluster to be ready before it is skipped. */
     static final Duration GRACE = Duration.ofMinutes(15);
 
     private static final Duration HORIZON = Duration.ofDays(366);

@@ -30,7 +30,7 @@ public final class ForeignWrites {
         if (hasWritten && !isOwn(CONFIG, found)) {
             foreign.add(RestRequest.Key.CONFIG);
         }
-        // The failover that somebody asked for in vain may have happened by itself since, so a new leader checks too.
+        // The primary may have changed since a client wrote this key, so a new leader checks it too.
         var failover = found.getOrDefault(ScheduleKeys.FAILOVER, "");
         if (hasWritten
                 ? !isOwn(ScheduleKeys.FAILOVER, found)

@@ -19,7 +19,7 @@ final class UpgradePrograms {
     /** Of servers that accept no TCP connections: it only names their socket. */
     static final int PORT = 50432;
 
-    /** The time grows with the schema, and nobody could do better than wait. */
+    /** The time grows with the number of objects in the schema. */
     private static final Duration LONGEST = Duration.ofHours(24);
 
     private static final int QUOTED_CHARACTERS = 1_500;

@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -47,6 +48,10 @@ class PgbouncerTest {
             boolean betweenLeaders,
             Optional<Boolean> serverAway,
             Optional<PoolerSpec.Encryption> encryption) {
+        return Pgbouncer.of(new Situation(config(encryption), Optional.of(leader), betweenLeaders, serverAway, false));
+    }
+
+    private static AgentConfig config(Optional<PoolerSpec.Encryption> encryption) {
         var pooler = new PoolerSpec(
                 6432,
                 PoolMode.TRANSACTION,
@@ -64,7 +69,7 @@ class PgbouncerTest {
         passwords.put(APP, new Secret("so \"secret\""));
         passwords.put(new RoleName("direct"), new Secret("direct"));
         passwords.put(new RoleName("asker"), new Secret("may I"));
-        var config = new AgentConfig(
+        return new AgentConfig(
                 SELF,
                 new NodeAddress("10.10.10.11"),
                 "/base",
@@ -78,7 +83,6 @@ class PgbouncerTest {
                 new Secret("s"),
                 new Secret("s"),
                 passwords);
-        return Pgbouncer.of(new Situation(config, Optional.of(leader), betweenLeaders, serverAway, false));
     }
 
     private static AccessRule rule(Scope scope, String user, String network) {
@@ -135,6 +139,17 @@ class PgbouncerTest {
                             .endsWith("/base/pg-test-1/secrets/server.key");
                     assertThat(line(pooler, "pgbouncer.ini", "server_tls")).endsWith("require");
                 });
+    }
+
+    @Test
+    void withAnIssuedCertificateAReloadReadsOnlyTheClustersRoots() {
+        var certificate = new TlsConfig.Certificate("chain", new Secret("key"), List.of(), "ca");
+        var config = config(Optional.empty())
+                .with(new TlsConfig(certificate, "roots", TlsConfig.Mode.REQUIRED, new TreeMap<>(), List.of()));
+
+        assertThat(Pgbouncer.of(new Situation(config, Optional.of(OTHER), false, Optional.empty(), false)))
+                .extracting(pooler -> line(pooler, "pgbouncer.ini", "client_tls_ca_file"))
+                .containsExactly("client_tls_ca_file = root.crt", "client_tls_ca_file = root.crt");
     }
 
     @Test

@@ -85,7 +85,7 @@ final class ZoneLossTest {
         return survivor;
     }
 
-    /** Without the setting the policy rightly promotes nobody: the writes come back only with the zone. */
+    /** Without the setting the policy rightly promotes no standby: the writes come back only with the zone. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void everyAcknowledgedWriteOutlivesTheZoneOnlyWithTheSetting(long seed) {
