@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.matriarch.agent.patroni.ForeignWrites;
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.patroni.ScheduleKeys;
 import io.matriarch.agent.patroni.SteadyKeys;
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.rest.Orchestrator;
@@ -128,6 +129,10 @@ final class Publisher {
                 : new TreeMap<String, String>();
         keys.computeIfPresent("status", steady::of);
         var overwritten = overwritten(due);
+        if (overwritten.contains(RestRequest.Key.FAILOVER)) {
+            // A cluster without credentials has no such key of its own.
+            keys.putIfAbsent(ScheduleKeys.FAILOVER, ScheduleKeys.NONE);
+        }
         if (!overwritten.isEmpty()) {
             // Only a new leadership writes the keys again that it believes to be in place.
             publish(due, Optional.empty(), new TreeMap<>());

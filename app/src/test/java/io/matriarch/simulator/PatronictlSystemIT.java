@@ -63,6 +63,8 @@ final class PatronictlSystemIT {
                 .contains("Configuration changed");
         ops.await("the refusal", () -> ops.events(mark, "command-refused").size() == 1);
         assertThat(patronictl("show-config")).doesNotContain("ttl: 66");
+        switchOverThroughEtcd();
+        ops.await("the refusal", () -> ops.events(mark, "command-refused").size() == 2);
         ops.redeclare(
                 "pgbackrest_enabled:",
                 "patroni_username: dba\n        patroni_password: %s\n        pgbackrest_enabled:".formatted(PASSWORD));
@@ -73,6 +75,7 @@ final class PatronictlSystemIT {
         assertThat(as("dba:wrong", "pause")).contains("401", "not authenticated");
         assertThat(as("", "pause")).contains("401", "no auth header");
         assertThat(ops.events(mark, "cluster-paused")).isEmpty();
+        assertThat(ops.events(mark, "command-refused")).hasSize(2);
     }
 
     @Test
@@ -159,12 +162,7 @@ final class PatronictlSystemIT {
         assertThat(patronictl("show-config")).doesNotContain("ttl: 77");
 
         var primary = ops.primary();
-        ops.refuseConnections(primary, "INPUT", 8008, true);
-        try {
-            assertThat(patronictl("switchover", "--force")).contains("falling back to DCS");
-        } finally {
-            ops.refuseConnections(primary, "INPUT", 8008, false);
-        }
+        switchOverThroughEtcd();
         ops.await("the refusal", () -> ops.events(mark, "command-refused").size() == 2);
         assertThat(ops.events(mark, "command-refused"))
                 .extracting(event -> event.path("command").asText())
@@ -212,6 +210,16 @@ final class PatronictlSystemIT {
 
         ops.lab.orchestrator().kill();
         assertThat(patronictl("switchover", "--force")).contains("503", "no orchestrator is connected");
+    }
+
+    private void switchOverThroughEtcd() throws Exception {
+        var primary = ops.primary();
+        ops.refuseConnections(primary, "INPUT", 8008, true);
+        try {
+            assertThat(patronictl("switchover", "--force")).contains("falling back to DCS");
+        } finally {
+            ops.refuseConnections(primary, "INPUT", 8008, false);
+        }
     }
 
     private static void hasCaller(JsonNode event) {

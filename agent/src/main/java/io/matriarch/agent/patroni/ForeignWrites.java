@@ -22,17 +22,18 @@ public final class ForeignWrites {
     /** What this agent has tried to write as leader since its last success, that one included. A write that timed out may have been applied. */
     private final Map<String, Set<String>> own = new TreeMap<>();
 
-    private boolean hasWritten;
+    /** The keys that it has written with success. */
+    private final Set<String> written = new TreeSet<>();
 
     /** Which keys in {@code found} another client has written. */
     public List<RestRequest.Key> in(Map<String, String> found) {
         var foreign = new ArrayList<RestRequest.Key>();
-        if (hasWritten && !isOwn(CONFIG, found)) {
+        if (written.contains(CONFIG) && !isOwn(CONFIG, found)) {
             foreign.add(RestRequest.Key.CONFIG);
         }
         // The primary may have changed since a client wrote this key, so a new leader checks it too.
         var failover = found.getOrDefault(ScheduleKeys.FAILOVER, "");
-        if (hasWritten
+        if (written.contains(ScheduleKeys.FAILOVER)
                 ? !isOwn(ScheduleKeys.FAILOVER, found)
                 : failover.contains(":") && !failover.contains(ScheduleKeys.ID)) {
             foreign.add(RestRequest.Key.FAILOVER);
@@ -42,11 +43,13 @@ public final class ForeignWrites {
 
     /** After each attempt to publish {@code keys}. */
     public void published(Map<String, String> keys, boolean succeeded) {
-        if (succeeded) {
-            own.clear();
-            hasWritten = true;
+        for (var key : KEYS.stream().filter(keys::containsKey).toList()) {
+            if (succeeded) {
+                own.remove(key);
+                written.add(key);
+            }
+            own.computeIfAbsent(key, _ -> new TreeSet<>()).add(keys.getOrDefault(key, ""));
         }
-        KEYS.forEach(key -> own.computeIfAbsent(key, _ -> new TreeSet<>()).add(keys.getOrDefault(key, "")));
     }
 
     private boolean isOwn(String key, Map<String, String> found) {

@@ -97,7 +97,7 @@ public final class PatroniKeys {
         var primary = server.role().filter(role -> role == ServerRole.PRIMARY).isPresent();
         server.system().ifPresent(system -> keys.put("initialize", system.value()));
         keys.put("config", settings(config).toString());
-        keys.put(ScheduleKeys.FAILOVER, ScheduleKeys.failover(config));
+        config.patroni().ifPresent(_ -> keys.put(ScheduleKeys.FAILOVER, ScheduleKeys.failover(config)));
         if (primary) {
             server.position().ifPresent(position -> keys.put("status", status(report, config, position)));
         }

@@ -24,6 +24,17 @@ class ForeignWritesTest {
     }
 
     @Test
+    void aLeaderThatPublishesNoFailoverKeyReportsEachRequestOnce() {
+        writes.published(Map.of("config", "own"), true);
+        assertThat(writes.in(Map.of("config", "own"))).isEmpty();
+        assertThat(writes.in(keys("own", "{\"member\":\"pg-test-2\"}"))).containsExactly(RestRequest.Key.FAILOVER);
+
+        writes.published(keys("own", "{}"), true);
+        writes.published(Map.of("config", "own"), true);
+        assertThat(writes.in(keys("own", "{}"))).isEmpty();
+    }
+
+    @Test
     void anOwnWriteThatTimedOutIsNotForeign() {
         writes.published(keys("first", "{}"), true);
         writes.published(keys("second", "{}"), false);
