@@ -83,13 +83,14 @@ final class AdoptSystemIT {
         failOverAndRejoin();
         assertThat(cluster.ask(1, "show work_mem")).isEqualTo("7MB");
         succeeds("rotate", cluster.name());
-        releaseAndLetPatroniFailOver("db1.example.com");
+        releaseAndLetPatroniFailOver(
+                "db1.example.com", () -> succeeds("release", cluster.name(), "--to-patroni", "--timeout", "100s"));
         assertThat(etc(1, "start.conf")).isEqualTo("auto\n");
         passed = true;
     }
 
     @Test
-    void synchronousClusterIsAdoptedAlthoughTheOrchestratorIsKilled() throws Exception {
+    void synchronousClusterIsAdoptedAndReleasedAlthoughTheOrchestratorIsKilled() throws Exception {
         cluster = new ForeignCluster(lab, "pg-sync");
         cluster.startPatroni(host -> "pg-sync-" + host, false, true);
         var inventory = writeInventory("--patroni", "http://%s:8008".formatted(lab.address(1)));
@@ -110,7 +111,15 @@ final class AdoptSystemIT {
         assertThat(cluster.ask(1, STANDBYS)).isEqualTo("pg-sync-2@1 quorum, pg-sync-3@1 quorum");
         succeeds("replay", cluster.name(), "--verify");
         failOverAndRejoin();
-        releaseAndLetPatroniFailOver("pg-sync-1");
+        releaseAndLetPatroniFailOver("pg-sync-1", () -> {
+            succeeds("release", cluster.name(), "--to-patroni", "--no-wait");
+            for (var step : List.of("stopping the agents", "starting Patroni")) {
+                awaitEvent(step);
+                lab.orchestrator().kill();
+                lab.orchestrator().start();
+            }
+            awaitEvent("release completed");
+        });
         passed = true;
     }
 
@@ -204,16 +213,13 @@ final class AdoptSystemIT {
         });
     }
 
-    private void releaseAndLetPatroniFailOver(String firstMember) throws InterruptedException {
+    private void releaseAndLetPatroniFailOver(String firstMember, Work release) throws InterruptedException {
         var primary = cluster.primary();
         var starts = HOSTS.stream()
                 .map(host -> cluster.ask(host, "select pg_postmaster_start_time()"))
                 .toList();
 
-        writing(
-                "release to Patroni",
-                List.of(direct("releasing", primary)),
-                () -> succeeds("release", cluster.name(), "--to-patroni", "--timeout", "100s"));
+        writing("release to Patroni", List.of(direct("releasing", primary)), release);
 
         assertThat(HOSTS.stream().map(host -> cluster.ask(host, "select pg_postmaster_start_time()")))
                 .isEqualTo(starts);
