@@ -31,6 +31,20 @@ groups:
           summary: "{{ $labels.cls }} lost its primary and no replica is eligible for promotion"
           description: "Every replica lags by more than pg_rpo or is excluded from promotion. `matriarch failover {{ $labels.cls }} --force` promotes the most advanced one and accepts the data loss."
 
+      - alert: PrimaryLacksWal
+        expr: max by (cls, ins) (matriarch_instance_keeps_data) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.ins }} keeps its data: it has WAL that the primary lacks and that no decision gave up"
+          description: "Run `matriarch list {{ $labels.cls }}` for the range, and for the commands that promote or discard that copy."
+
+      - alert: StorageDamaged
+        expr: max by (cls, ins) (max_over_time(matriarch_instance_damaged[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.ins }} could not read or replay its own WAL"
+          description: "`matriarch events {{ $labels.cls }}` has the error. A standby is repaired automatically; check the host's disk."
+
       - alert: LeaderChanged
         expr: increase(matriarch_failovers_total[10m]) > 0
         labels: { severity: info }

@@ -49,6 +49,7 @@ public final class AgentDecider {
         if (turn.isPledged()) {
             converge(turn);
             if (!turn.config.keepsHandsOff()) {
+                WalIntegrity.watch(turn);
                 Archiving.pursue(turn);
             }
             // An outcome that has come up just now does not wait for whatever comes next.

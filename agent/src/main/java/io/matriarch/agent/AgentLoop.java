@@ -339,6 +339,7 @@ final class AgentLoop {
                     ServerWork.Inspect _,
                     ServerWork.CheckFit _,
                     ServerWork.FindEndOfWal _,
+                    ServerWork.OnStorage _,
                     ServerWork.DiscardReplaced _ -> LOG.debug("{}", AgentStory.of(work));
             case ServerWork.Reconfigure _,
                     ServerWork.Initialize _,

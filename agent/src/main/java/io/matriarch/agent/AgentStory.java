@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.Recording;
 import io.matriarch.lease.LeaderLease.Release;
@@ -39,6 +40,10 @@ final class AgentStory {
             case ServerWork.Rewind(var leader) -> "running pg_rewind against " + leader.instance();
             case ServerWork.CheckFit(var leader) -> "comparing the timeline history with that of " + leader.instance();
             case ServerWork.FindEndOfWal _ -> "finding the end of WAL";
+            case ServerWork.AwaitReplay _ -> "waiting for WAL replay";
+            case ServerWork.RepairWal _ -> "repairing WAL";
+            case ServerWork.VerifyWal _ -> "verifying WAL";
+            case ServerWork.AssessDiscard _ -> "determining what a rewind or clone would discard";
             case ServerWork.Converge _ -> "applying the declared roles, databases and replication slots";
             case ServerWork.Checkpoint _ -> "running a checkpoint";
             case ServerWork.TakeRestored _ -> "replacing the data directory with the restored one";
@@ -53,8 +58,14 @@ final class AgentStory {
         return switch (result) {
             case WorkResult.Plain(var outcome) -> complaint(outcome);
             case WorkResult.Counted(var outcome, var barrier) -> complaint(outcome);
-            case WorkResult.Adopted _, WorkResult.Inspected _, WorkResult.Fitted _, WorkResult.EndOfWal _ ->
-                Optional.empty();
+            case WorkResult.WalChecked(WalStorage.Check.Damaged(var damage)) -> Optional.of(damage.cause());
+            case WorkResult.Replayed _,
+                    WorkResult.WalChecked _,
+                    WorkResult.Assessed _,
+                    WorkResult.Adopted _,
+                    WorkResult.Inspected _,
+                    WorkResult.Fitted _,
+                    WorkResult.EndOfWal _ -> Optional.empty();
         };
     }
 

@@ -37,6 +37,13 @@ final class Errands {
                 .isPresent();
     }
 
+    /** Whether an operator has asked for a clone, which may discard anything. */
+    static boolean isReinitializing(Turn turn) {
+        return first(turn)
+                .filter(errand -> errand.work() == ToAgent.Work.REINIT)
+                .isPresent();
+    }
+
     private static Optional<Errand> first(Turn turn) {
         return turn.errands.isEmpty() ? Optional.empty() : Optional.of(turn.errands.getFirst());
     }
@@ -147,7 +154,7 @@ final class Errands {
         first(turn).ifPresent(errand -> {
             var own = switch (errand.work()) {
                 case CHECKPOINT -> work instanceof ServerWork.Checkpoint;
-                case REINIT -> work instanceof ServerWork.Clone;
+                case REINIT -> work instanceof ServerWork.Clone || work instanceof ServerWork.AssessDiscard;
                 case DELETE_DATA -> work instanceof ServerWork.DeleteData;
                 case RESTART -> errand.begun() && work.startsProcess() && failure.isPresent();
                 case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE -> false;

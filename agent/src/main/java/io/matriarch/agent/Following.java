@@ -45,7 +45,8 @@ final class Following {
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
             turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
-        } else if (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader)) {
+        } else if (!Rebuilding.keeps(turn, leaderReady, leader)
+                && (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader))) {
             rejoin(turn, leaderReady, leader);
         }
     }
@@ -145,7 +146,7 @@ final class Following {
             changeOver(turn, leader);
             return;
         }
-        if (isStreamingFrom(turn, leader)) {
+        if (isStreamingFrom(turn, leader) && !turn.server.storage().wal().needsRestart()) {
             RepairProgress.streams(turn);
             if (turn.server.leftover() && turn.duty.side().isEmpty()) {
                 turn.serve(new ServerWork.DiscardReplaced());
@@ -207,7 +208,8 @@ final class Following {
             turn.serve(new ServerWork.Follow(leader));
         } else if (advancing && isLeftByAnother(turn, leader)) {
             turn.serve(new ServerWork.Detach());
-        } else if (turn.repair.stall().exceeds(SHOULD_ANSWER)) {
+        } else if (turn.repair.stall().exceeds(SHOULD_ANSWER)
+                || (!advancing && turn.server.storage().wal().needsRestart())) {
             restart(turn);
         } else {
             RepairProgress.fitUnknown(turn, quotedOr(turn, UNTOLD));
@@ -220,6 +222,7 @@ final class Following {
 
     private static void restart(Turn turn) {
         RepairProgress.restarted(turn);
+        WalIntegrity.restarted(turn);
         turn.serve(turn.stop());
     }
 
@@ -295,6 +298,10 @@ final class Following {
     /** A server whose connections are all in use cannot be asked, and may well be streaming. */
     private static boolean isOverdue(Turn turn, Fit fit) {
         var seen = turn.server.seen();
+        if (turn.server.storage().wal().needsRestart()
+                && (fit instanceof Fit.CanStream || fit instanceof Fit.InArchive)) {
+            return true;
+        }
         return fit instanceof Fit.Untold
                 ? !seen.supplies().connections().equals(Supplies.NO_CONNECTION_LEFT.connections())
                         && turn.repair.stall().exceeds(SHOULD_ANSWER)
@@ -346,7 +353,7 @@ final class Following {
                 .flatMap(goal -> goal instanceof Follow follow ? follow.source() : Optional.empty())
                 .filter(_ -> turn.repair.failures() == 0 && !turn.repair.mustClone())
                 .map(other -> new Upstream(other.instance().value(), other.address(), leader.port()));
-        turn.serve(new ServerWork.Clone(source.orElse(leader), leader));
+        Rebuilding.begin(turn, new ServerWork.Clone(source.orElse(leader), leader), leader);
     }
 
     private static void start(Turn turn, Upstream leader, DataDirectory.Present whole) {
@@ -366,12 +373,13 @@ final class Following {
             case Fit.CanStream _, Fit.BlocksCommits _ -> turn.serve(new ServerWork.StartStandby(leader));
             case Fit.InArchive() -> turn.serve(new ServerWork.StartStandby(leader.after(CatchUp.RESTORE_FROM_ARCHIVE)));
             // A fork that cannot be rewound is kept in quarantine all the same, and that is the rewind's part.
-            case Fit.Diverged _, Fit.OtherFork _ -> turn.serve(new ServerWork.Rewind(leader));
+            case Fit.Diverged _, Fit.OtherFork _ -> Rebuilding.begin(turn, new ServerWork.Rewind(leader), leader);
             case Fit.WalRemoved _ -> copy(turn, leader);
             case Fit.Foreign(var theirs) -> turn.blockedBy("the upstream has a different system identifier: " + theirs);
             case Fit.Unknown(var why) -> startUndecided(turn, leader, whole, "the upstream is unreachable: " + why);
             // The rewind keeps all WAL in quarantine and fails, after which it is copied.
-            case Fit.Untold _ when isUnreadable(turn, whole) -> turn.serve(new ServerWork.Rewind(leader));
+            case Fit.Untold _
+            when isUnreadable(turn, whole) -> Rebuilding.begin(turn, new ServerWork.Rewind(leader), leader);
             case Fit.Untold _ -> startUndecided(turn, leader, whole, UNTOLD);
             case Fit.Ahead ahead -> startUndecided(turn, leader, whole, lacking(ahead));
         }
@@ -381,7 +389,10 @@ final class Following {
     private static boolean onlyACloneIsLeft(Turn turn, Fit fit) {
         var stall = turn.repair.stall();
         var fits = fit instanceof Fit.CanStream || fit instanceof Fit.InArchive;
-        return (fits && stall.restartsDoNotHelp()) || (fit instanceof Fit.Diverged && stall.rewindsDoNotHelp());
+        return (fits
+                        && (stall.restartsDoNotHelp()
+                                || turn.server.storage().wal().needsClone()))
+                || (fit instanceof Fit.Diverged && stall.rewindsDoNotHelp());
     }
 
     /** A standby is started first, for it may say itself where its WAL ends; a former primary must not be. */

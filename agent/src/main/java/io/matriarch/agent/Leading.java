@@ -25,6 +25,9 @@ final class Leading {
                     + turn.server.data().orElseThrow().system());
         } else if (isOfAnotherTime(turn, goal)) {
             takeRestored(turn, goal.restored().orElseThrow());
+        } else if (WalIntegrity.olderCopy(turn).isPresent()) {
+            AgentDecider.describe(turn);
+            turn.blockedBy("not started as primary");
         } else if (!turn.server.isUp()) {
             fromDown(turn, goal);
         } else if (turn.server.seen().isWritable()) {
@@ -77,6 +80,7 @@ final class Leading {
         if (!LeaseKeeping.isHeldFor(turn, goal)) {
             return;
         }
+        PersistentState.keepsNothing(turn);
         Acknowledgements.pursue(turn, goal);
         if (!turn.server.converged() && turn.duty.isIdle() && turn.mayTry()) {
             turn.serve(new ServerWork.Converge());
@@ -99,13 +103,14 @@ final class Leading {
     }
 
     private static void asStandby(Turn turn, Lead goal) {
-        var position = turn.server.seen().position();
+        var position = turn.server.seen().position().or(turn.server.seen()::replayed);
         if (lacksWal(goal, position)) {
             turn.blockedBy("waiting for WAL up to %s before promotion; received: %s"
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
-        } else if (LeaseKeeping.isHeldFor(turn, goal)
+        } else if (ReplayGate.isPassed(turn, goal)
+                && LeaseKeeping.isHeldFor(turn, goal)
                 && Acknowledgements.areReady(turn, goal)
                 && turn.mayTry()
                 && turn.isGuarded()) {
@@ -144,10 +149,14 @@ final class Leading {
             return;
         }
         var end = turn.server.endOfWal();
-        if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
+        if (WalIntegrity.isLossAccepted(turn, goal)) {
+            // A promotion begins a new timeline, to which the standbys can be rewound.
+            turn.serve(new ServerWork.StartAlone());
+        } else if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
             turn.blockedBy("cannot become primary: missing WAL up to "
                     + goal.notBefore().orElseThrow());
-        } else if (LeaseKeeping.isHeldFor(turn, goal)) {
+        } else if ((whole.standby() || WalIntegrity.mayStartPrimary(turn, goal))
+                && LeaseKeeping.isHeldFor(turn, goal)) {
             if (whole.standby()) {
                 turn.serve(new ServerWork.StartAlone());
             } else if (Acknowledgements.areReady(turn, goal)

@@ -2,10 +2,16 @@ package io.matriarch.agent;
 
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.internal.Rebuild;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides what belongs in the agent state file ({@link Pledge}). {@link Reporting#save} writes it. */
 final class PersistentState {
+
+    /** An orchestrator that was away finds this many in the reports. */
+    private static final int MOST_REBUILDS = 8;
 
     private PersistentState() {}
 
@@ -32,6 +38,22 @@ final class PersistentState {
         var held = turn.holding.handle();
         if (!held.equals(turn.pledge.lease())) {
             turn.pledge = held.isPresent() ? turn.pledge.withLease(held.get()) : turn.pledge.withoutLease();
+        }
+    }
+
+    static void recorded(Turn turn, Rebuild rebuild) {
+        var stored = turn.pledge.stored();
+        var all = Stream.concat(stored.rebuilds().stream(), Stream.of(rebuild))
+                .skip(Math.max(0, stored.rebuilds().size() + 1 - MOST_REBUILDS))
+                .toList();
+        turn.pledge = turn.pledge.with(rebuild.method() == Rebuild.Method.KEEP ? rebuild.wal() : stored.kept(), all);
+    }
+
+    /** The WAL that it refused to discard is the primary's now, or an operator has given it up. */
+    static void keepsNothing(Turn turn) {
+        if (turn.pledge.stored().kept().isPresent()) {
+            turn.pledge =
+                    turn.pledge.with(Optional.empty(), turn.pledge.stored().rebuilds());
         }
     }
 }

@@ -1,10 +1,14 @@
 package io.matriarch.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.StorageReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +22,25 @@ import java.util.Optional;
  * @param lease the lease by which it holds the leader key, for its successor to resume
  * @param outcomes of the last works it performed, oldest first, so that none is done twice
  * @param abstains set while it may have promised a leader to take no leader key ({@link Failsafe}): for how long, at the most
+ * @param storage the last rewinds and clones, and the WAL that it refuses to discard
  */
 public record Pledge(
         Epoch accepted,
         Optional<Assignment> assignment,
         Optional<LeaseHandle> lease,
         List<Outcome> outcomes,
-        Optional<Duration> abstains) {
+        Optional<Duration> abstains,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage) {
+
+    /** Without a rewind or clone. */
+    public Pledge(
+            Epoch accepted,
+            Optional<Assignment> assignment,
+            Optional<LeaseHandle> lease,
+            List<Outcome> outcomes,
+            Optional<Duration> abstains) {
+        this(accepted, assignment, lease, outcomes, abstains, Optional.empty());
+    }
 
     /** A new agent's. */
     public static final Pledge NONE = new Pledge(Epoch.NONE, Optional.empty(), Optional.empty(), List.of());
@@ -42,15 +58,15 @@ public record Pledge(
     }
 
     Pledge accept(Assignment goal) {
-        return new Pledge(goal.epoch(), Optional.of(goal), lease, outcomes, abstains);
+        return new Pledge(goal.epoch(), Optional.of(goal), lease, outcomes, abstains, storage);
     }
 
     Pledge withLease(LeaseHandle handle) {
-        return new Pledge(accepted, assignment, Optional.of(handle), outcomes, abstains);
+        return new Pledge(accepted, assignment, Optional.of(handle), outcomes, abstains, storage);
     }
 
     Pledge withoutLease() {
-        return new Pledge(accepted, assignment, Optional.empty(), outcomes, abstains);
+        return new Pledge(accepted, assignment, Optional.empty(), outcomes, abstains, storage);
     }
 
     Pledge withOutcome(Outcome outcome) {
@@ -61,18 +77,19 @@ public record Pledge(
                 assignment,
                 lease,
                 all.subList(Math.max(0, all.size() - MOST_OUTCOMES), all.size()),
-                abstains);
+                abstains,
+                storage);
     }
 
     /** The longest of what was promised counts. */
     Pledge abstaining(Duration binds) {
         var longest = abstains.filter(before -> before.compareTo(binds) > 0).orElse(binds);
-        return new Pledge(accepted, assignment, lease, outcomes, Optional.of(longest));
+        return new Pledge(accepted, assignment, lease, outcomes, Optional.of(longest), storage);
     }
 
     /** The same without a promise to take no leader key for a while. */
     public Pledge abstainingNoMore() {
-        return new Pledge(accepted, assignment, lease, outcomes, Optional.empty());
+        return new Pledge(accepted, assignment, lease, outcomes, Optional.empty(), storage);
     }
 
     boolean hasDone(OperationId operation) {
@@ -85,5 +102,19 @@ public record Pledge(
 
     boolean isToLead() {
         return assignment.filter(goal -> goal instanceof Assignment.Lead).isPresent();
+    }
+
+    StorageReport stored() {
+        return storage.orElse(StorageReport.NONE);
+    }
+
+    Pledge with(Optional<DiscardedWal> kept, List<Rebuild> rebuilds) {
+        return new Pledge(
+                accepted,
+                assignment,
+                lease,
+                outcomes,
+                abstains,
+                new StorageReport(Optional.empty(), kept, false, rebuilds).unlessEmpty());
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -170,6 +171,7 @@ final class Rehearsal {
             case ServerWork.CheckFit _ -> new WorkResult.Fitted(new Fit.CanStream());
             case ServerWork.FindEndOfWal() -> new WorkResult.EndOfWal(Optional.of(END));
             case ServerWork.Count _ -> new WorkResult.Counted(new Outcome.Done(), Optional.of(END));
+            case ServerWork.OnStorage check -> ServerWorker.perform(check, WalStorage.UNCHECKED);
             case ServerWork.Stop _ -> nowRuns(Optional.empty());
             case ServerWork.Promote _, ServerWork.StartPrimary _ -> nowRuns(Optional.of(ServerRole.PRIMARY));
             case ServerWork.StartStandby _, ServerWork.StartAlone _ -> nowRuns(Optional.of(ServerRole.STANDBY));

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.ServerLog;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
@@ -163,6 +164,7 @@ final class RepairProgress {
                     ServerWork.Count _,
                     ServerWork.Adopt _,
                     ServerWork.Inspect _,
+                    ServerWork.OnStorage _,
                     ServerWork.CheckFit _,
                     ServerWork.FindEndOfWal _ -> {}
         }
@@ -176,6 +178,12 @@ final class RepairProgress {
                 fail(turn, reason, LONGEST_FOR_CHEAP);
                 if (doesNotStart(turn)) {
                     restarted(turn);
+                }
+                if (turn.repair.failures() == HOPELESS
+                        && ServerLog.showsFailedRecovery(why)
+                        && !turn.isToLead()
+                        && Shortages.of(turn.server.seen()).isEmpty()) {
+                    turn.repair = turn.repair.onlyAClone(true);
                 }
             }
             case ServerWork.Rewind _ -> {
@@ -202,8 +210,18 @@ final class RepairProgress {
                     fail(turn, reason, LONGEST_FOR_CHEAP);
                 }
             }
+            case ServerWork.AssessDiscard _ -> {
+                // The present data is started if there is no upstream to compare it with.
+                turn.repair = turn.repair
+                        .onlyAClone(turn.repair.mustClone() && turn.repair.fit().isPresent())
+                        .unfitted();
+                fail(turn, reason, LONGEST_FOR_CHEAP);
+            }
             case ServerWork.Follow _,
                     ServerWork.Detach _,
+                    ServerWork.AwaitReplay _,
+                    ServerWork.RepairWal _,
+                    ServerWork.VerifyWal _,
                     ServerWork.Promote _,
                     ServerWork.DiscardReplaced _,
                     ServerWork.Reconfigure _ -> fail(turn, reason, LONGEST_FOR_CHEAP);

@@ -4,6 +4,7 @@ import io.matriarch.agent.AgentState.Busy;
 import io.matriarch.agent.AgentState.Wanted;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.ServerLog;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Activity;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
@@ -12,6 +13,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.internal.StorageReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -254,7 +256,14 @@ final class Reporting {
                 Failsafe.told(turn),
                 turn.archive.seen(),
                 turn.probe.last(),
-                Singing.awaitsFirstWrite(turn));
+                Singing.awaitsFirstWrite(turn),
+                Optional.empty(),
+                new StorageReport(
+                                WalIntegrity.damage(turn),
+                                turn.pledge.stored().kept(),
+                                ReplayGate.advances(turn),
+                                turn.saved.stored().rebuilds())
+                        .unlessEmpty());
     }
 
     private static Optional<Activity> ofRepository(Turn turn) {
@@ -327,6 +336,7 @@ final class Reporting {
                     ServerWork.Follow _,
                     ServerWork.CheckFit _,
                     ServerWork.FindEndOfWal _,
+                    ServerWork.OnStorage _,
                     ServerWork.DiscardReplaced _,
                     ServerWork.Reconfigure _ -> Optional.<String>empty();
         };
@@ -407,7 +417,15 @@ final class Reporting {
                         Optional.empty(),
                         List.of(),
                         data.map(DataDirectory.Present::version),
-                        turn.server.crashed() ? Optional.of("PostgreSQL exited unexpectedly") : Optional.empty())
+                        turn.server.crashed()
+                                ? Optional.of("PostgreSQL exited unexpectedly"
+                                        + turn.server
+                                                .seen()
+                                                .failure()
+                                                .filter(ServerLog::isQuoted)
+                                                .map(": %s"::formatted)
+                                                .orElse(""))
+                                : Optional.empty())
                 .with(turn.server.seen().supplies().disks());
     }
 }

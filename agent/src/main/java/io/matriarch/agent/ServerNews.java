@@ -56,8 +56,11 @@ final class ServerNews {
                     });
                 } else {
                     // A disk that was full when it ended may have room again.
-                    turn.server = turn.server.with(
-                            d -> d.seen = d.seen.with(report.supplies().disks()));
+                    turn.server = turn.server.with(d -> d.seen = report.failure()
+                            .filter(_ -> d.crashed)
+                            .map(d.seen::quoting)
+                            .orElse(d.seen)
+                            .with(report.supplies().disks()));
                 }
             }
         }
@@ -87,6 +90,7 @@ final class ServerNews {
             d.converged &= !inDoubt;
             d.appliedNanos = applies ? turn.now : d.appliedNanos;
             d.seen = report;
+            d.storage = d.storage.with(d.storage.wal().after(report));
             d.streamedIn = d.following
                     .filter(leader -> streamsFrom(report, leader))
                     .flatMap(Upstream::epoch)
@@ -224,7 +228,14 @@ final class ServerNews {
 
     /** A new assignment for a stopped server is the orchestrator's decision on what follows its crash. */
     static void reassigned(Turn turn) {
-        turn.server = turn.server.with(d -> d.bidden = turn.server.isDown());
+        turn.server = turn.server.with(d -> {
+            d.bidden = turn.server.isDown();
+            d.storage = d.storage.reassigned();
+        });
+    }
+
+    static void storageChanged(Turn turn, StorageView next) {
+        turn.server = turn.server.with(d -> d.storage = next);
     }
 
     /** See {@link LeaseKeeping#isAffirmed}. */
@@ -248,6 +259,7 @@ final class ServerNews {
         turn.server = turn.server.with(d -> {
             d.directory = Optional.empty();
             d.endSought = false;
+            d.storage = StorageView.NONE;
             d.endOfWal = Optional.empty();
             d.following = Optional.empty();
         });
@@ -325,6 +337,7 @@ final class ServerNews {
             // What pg_control says has changed.
             case ServerWork.Checkpoint _ -> turn.server = turn.server.with(d -> d.directory = Optional.empty());
             case ServerWork.Count _,
+                    ServerWork.OnStorage _,
                     ServerWork.Adopt _,
                     ServerWork.Inspect _,
                     ServerWork.CheckFit _,
@@ -343,6 +356,7 @@ final class ServerNews {
     private static void follows(Turn turn, Upstream leader) {
         turn.server = turn.server.with(d -> {
             d.following = Optional.of(leader.after(CatchUp.NONE));
+            d.storage = d.storage.with(d.storage.wal().recheck());
             d.restoring = leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE;
         });
     }
@@ -352,6 +366,7 @@ final class ServerNews {
         turn.server = turn.server.with(d -> {
             d.directory = Optional.empty();
             d.crashed = false;
+            d.storage = d.storage.with(WalIntegrity.UNCHECKED);
             d.endWanted = false;
             d.endSought = false;
             d.endOfWal = Optional.empty();
@@ -403,6 +418,7 @@ final class ServerNews {
             case ServerWork.Inspect _ -> inspected(turn, new DataDirectory.Unusable(reason));
             case ServerWork.FindEndOfWal _ -> turn.server = turn.server.with(d -> d.endSought = true);
             case ServerWork.Count _,
+                    ServerWork.OnStorage _,
                     ServerWork.DiscardReplaced _,
                     ServerWork.Reconfigure _,
                     ServerWork.CheckFit _,

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -83,6 +84,14 @@ final class ServerTasks {
             case WorkResult.Inspected(var directory) -> ServerNews.inspected(turn, directory);
             case WorkResult.EndOfWal found -> ServerNews.endOfWalFound(turn, found);
             case WorkResult.Fitted(var fit) -> RepairProgress.fitted(turn, work, fit);
+            case WorkResult.Replayed(var replay) -> ReplayGate.awaited(turn, replay);
+            case WorkResult.WalChecked(var check) -> {
+                WalIntegrity.checked(turn, work, check);
+                ReplayGate.checked(turn, work, check);
+            }
+            case WorkResult.Assessed(WalStorage.Discard.Known known) -> Rebuilding.assessed(turn, work, known);
+            case WorkResult.Assessed(WalStorage.Discard.Unknown(var why)) ->
+                conclude(turn, work, new Outcome.Failed(why));
             case WorkResult.Counted counted -> {
                 if (work instanceof ServerWork.Count count) {
                     Acknowledgements.countEnded(turn, count, counted);
@@ -95,6 +104,7 @@ final class ServerTasks {
     private static void conclude(Turn turn, ServerWork work, Outcome outcome) {
         var failure = failure(outcome);
         Errands.ended(turn, work, failure);
+        Rebuilding.ended(turn, work, failure.isEmpty());
         if (failure.isEmpty()) {
             ServerNews.done(turn, work);
             Acknowledgements.done(turn, work);
@@ -138,6 +148,7 @@ final class ServerTasks {
             case ServerWork.Rewind _ -> "rewind";
             case ServerWork.CheckFit _ -> "comparing timeline histories";
             case ServerWork.FindEndOfWal _ -> "finding the end of WAL";
+            case ServerWork.OnStorage _ -> AgentStory.of(work);
             case ServerWork.Converge _ -> "applying roles, databases and slots";
             case ServerWork.Checkpoint _ -> "checkpoint";
             case ServerWork.TakeRestored _ -> "switching to the restored data";

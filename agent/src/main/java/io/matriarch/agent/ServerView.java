@@ -37,6 +37,7 @@ import java.util.function.Consumer;
  * @param appliedNanos when a standby was last seen to apply WAL, or to have none to apply
  * @param blockCheckedNanos when the leader was last asked whether its commits wait for a blocked replay here
  * @param trustFrom observations with a lower id were ordered before the last thing that was done to the server
+ * @param storage what checks of its WAL have found
  */
 record ServerView(
         Presence presence,
@@ -63,7 +64,8 @@ record ServerView(
         long sinceNanos,
         long appliedNanos,
         long blockCheckedNanos,
-        long trustFrom) {
+        long trustFrom,
+        StorageView storage) {
 
     /** Whether there are processes. */
     enum Presence {
@@ -101,7 +103,8 @@ record ServerView(
                 now,
                 now,
                 now,
-                0);
+                0,
+                StorageView.NONE);
     }
 
     boolean isUp() {
@@ -127,6 +130,7 @@ record ServerView(
     ServerView up(boolean writes, long now) {
         return with(d -> {
             d.presence = Presence.UP;
+            d.storage = storage.afterStartOrStop();
             d.seen = PostgresReport.of(ServerState.UNKNOWN).with(seen.supplies().disks());
             d.mayWrite = writes;
             d.doomed = false;
@@ -150,6 +154,7 @@ record ServerView(
         return with(d -> {
             d.endWanted = mayWrite && presence == Presence.UP;
             d.presence = Presence.DOWN;
+            d.storage = storage.afterStartOrStop();
             d.directory = Optional.empty();
             d.seen = PostgresReport.of(ServerState.STOPPED).with(seen.supplies().disks());
             d.mayWrite = false;
@@ -200,6 +205,7 @@ record ServerView(
         long appliedNanos;
         long blockCheckedNanos;
         long trustFrom;
+        StorageView storage;
 
         private Draft(ServerView view) {
             presence = view.presence;
@@ -227,6 +233,7 @@ record ServerView(
             appliedNanos = view.appliedNanos;
             blockCheckedNanos = view.blockCheckedNanos;
             trustFrom = view.trustFrom;
+            storage = view.storage;
         }
 
         private ServerView view() {
@@ -255,7 +262,8 @@ record ServerView(
                     sinceNanos,
                     appliedNanos,
                     blockCheckedNanos,
-                    trustFrom);
+                    trustFrom,
+                    storage);
         }
     }
 }

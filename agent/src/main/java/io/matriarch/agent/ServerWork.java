@@ -5,9 +5,12 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.RecordedHistory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Work on the server: one call of {@link io.matriarch.agent.postgres.PostgresServer} each. */
@@ -81,6 +84,17 @@ public sealed interface ServerWork {
 
     record Reconfigure(ServerSettings settings) implements ServerWork {}
 
+    /** One call of {@link WalStorage} each. */
+    sealed interface OnStorage extends ServerWork {}
+
+    record AwaitReplay(Lsn target) implements OnStorage {}
+
+    record RepairWal(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) implements OnStorage {}
+
+    record VerifyWal(List<Upstream> members) implements OnStorage {}
+
+    record AssessDiscard(Upstream upstream, Optional<RecordedHistory> history) implements OnStorage {}
+
     /** Whether it brings up a server that accepts writes: only under authority (A1). */
     default boolean givesWrites() {
         return this instanceof StartPrimary || this instanceof Promote;
@@ -101,6 +115,9 @@ public sealed interface ServerWork {
 
     /** Whether it changes nothing about the server and may take long, so that nothing waits for it. */
     default boolean runsBeside() {
-        return this instanceof CheckFit || this instanceof DiscardReplaced || this instanceof Checkpoint;
+        return this instanceof CheckFit
+                || this instanceof DiscardReplaced
+                || this instanceof Checkpoint
+                || this instanceof VerifyWal;
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import java.util.function.Consumer;
 
 /** Turns works into calls of the server. */
@@ -21,6 +22,7 @@ final class ServerWorker {
             case ServerWork.Inspect() -> new WorkResult.Inspected(server.inspect());
             case ServerWork.CheckFit(var leader) -> new WorkResult.Fitted(server.fitFor(leader));
             case ServerWork.FindEndOfWal() -> new WorkResult.EndOfWal(server.endOfWal());
+            case ServerWork.OnStorage check -> perform(check, server.storage());
             case ServerWork.Initialize() -> plain(server.initialize(progress));
             case ServerWork.StartPrimary() -> plain(server.startPrimary());
             case ServerWork.StartStandby(var leader) -> plain(server.startStandby(leader));
@@ -50,5 +52,16 @@ final class ServerWorker {
 
     private static WorkResult plain(Outcome outcome) {
         return new WorkResult.Plain(outcome);
+    }
+
+    static WorkResult perform(ServerWork.OnStorage work, WalStorage storage) {
+        return switch (work) {
+            case ServerWork.AwaitReplay(var target) -> new WorkResult.Replayed(storage.awaitReplay(target));
+            case ServerWork.RepairWal(var replayed, var target, var members) ->
+                new WorkResult.WalChecked(storage.repair(replayed, target, members));
+            case ServerWork.VerifyWal(var members) -> new WorkResult.WalChecked(storage.verify(members));
+            case ServerWork.AssessDiscard(var upstream, var history) ->
+                new WorkResult.Assessed(storage.assess(upstream, history));
+        };
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
@@ -26,4 +27,13 @@ public sealed interface WorkResult {
 
     /** Of {@link ServerWork.FindEndOfWal}. */
     record EndOfWal(Optional<Lsn> position) implements WorkResult {}
+
+    /** Of {@link ServerWork.AwaitReplay}. */
+    record Replayed(WalStorage.Replay replay) implements WorkResult {}
+
+    /** Of {@link ServerWork.RepairWal} and {@link ServerWork.VerifyWal}. */
+    record WalChecked(WalStorage.Check check) implements WorkResult {}
+
+    /** Of {@link ServerWork.AssessDiscard}. */
+    record Assessed(WalStorage.Discard discard) implements WorkResult {}
 }

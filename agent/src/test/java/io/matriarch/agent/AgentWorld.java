@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.Claim;
@@ -111,6 +112,9 @@ final class AgentWorld {
     Optional<ServerRole> running = Optional.empty();
     DataDirectory disk = new DataDirectory.Absent();
     boolean streams = true;
+    boolean waitsForWal;
+    WalStorage.Check wal = new WalStorage.Check.Readable();
+    WalStorage.Discard discard = new WalStorage.Discard.Known(Optional.empty(), Optional.empty());
     Fit fit = new Fit.CanStream();
     /** Of the WAL that it writes; pg_control follows with a checkpoint. */
     Timeline timeline = new Timeline(1);
@@ -438,7 +442,8 @@ final class AgentWorld {
                         java.util.stream.Stream.of("Record " + record.next().inForce());
                     default -> java.util.stream.Stream.<String>empty();
                 })
-                .filter(name -> !List.of("Inspect", "Adopt", "FindEndOfWal").contains(name))
+                .filter(name -> !List.of("Inspect", "Adopt", "FindEndOfWal", "VerifyWal", "AssessDiscard")
+                        .contains(name))
                 .toList();
     }
 
@@ -621,6 +626,16 @@ final class AgentWorld {
             case ServerWork.FindEndOfWal _ -> {
                 return new WorkResult.EndOfWal(
                         disk instanceof DataDirectory.Present ? Optional.of(position) : Optional.empty());
+            }
+            case ServerWork.AwaitReplay _ -> {
+                return new WorkResult.Replayed(
+                        new WalStorage.Replay(applied.or(() -> Optional.of(position)), waitsForWal));
+            }
+            case ServerWork.RepairWal _, ServerWork.VerifyWal _ -> {
+                return new WorkResult.WalChecked(wal);
+            }
+            case ServerWork.AssessDiscard _ -> {
+                return new WorkResult.Assessed(discard);
             }
             case ServerWork.StartPrimary _ -> running = Optional.of(ServerRole.PRIMARY);
             case ServerWork.StartAlone _ -> running = Optional.of(ServerRole.STANDBY);

@@ -24,6 +24,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -130,6 +132,7 @@ sealed interface OperationEnd {
             case InstanceJoined e -> Optional.empty();
             case InstanceLost e -> Optional.empty();
             case InstanceHealthChanged e -> Optional.empty();
+            case InstanceRebuildStarted _, InstanceRebuildRefused _ -> Optional.empty();
             case InstanceRedeclared e -> Optional.empty();
             case InstanceRemoved e -> Optional.empty();
             case InstanceTaskStarted e -> Optional.empty();

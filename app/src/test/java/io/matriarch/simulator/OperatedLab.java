@@ -33,7 +33,11 @@ final class OperatedLab implements AutoCloseable {
     record Ran(int exitCode, String out, String err) {}
 
     OperatedLab(Net net) throws Exception {
-        lab = Lab.build(net, ClusterSettings.defaults(), 3, Time.real(), _ -> {});
+        this(net, ClusterSettings.defaults());
+    }
+
+    OperatedLab(Net net, ClusterSettings settings) throws Exception {
+        lab = Lab.build(net, settings, 3, Time.real(), _ -> {});
         cluster = lab.cluster().value();
         await("the table", () -> {
             try {

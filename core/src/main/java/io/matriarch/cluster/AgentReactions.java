@@ -73,7 +73,7 @@ public final class AgentReactions {
         if (ChangeProgress.mayBeTold(state, seen, now)) {
             for (var instance : state.instances().values()) {
                 var id = instance.id();
-                if (!ChangeProgress.isToBeHeardFirst(state, seen, id, now)) {
+                if (!ChangeProgress.isHeldBack(state, seen, id, now)) {
                     var last = Optional.ofNullable(assignments.get(id));
                     Assignments.of(state, id)
                             .ifPresent(wanted ->

@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.TimelineNumbers;
@@ -15,6 +16,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.RecordedHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,9 +63,11 @@ public final class Assignments {
 
     private Assignment steadily(Leadership leader, InstanceId id) {
         if (leader.instance().equals(id)) {
-            return lead(leader.epoch(), false, Optional.empty(), new Quorum(state.standbys(), Optional.empty()));
+            return lead(leader.epoch(), false, Optional.empty(), new Quorum(state.standbys(), Optional.empty()))
+                    .continuing(promotion());
         }
-        var plainly = follow(leader.epoch(), leader.instance(), true);
+        var plainly = follow(leader.epoch(), leader.instance(), true)
+                .keeping(history().filter(_ -> !mayPredateRestore(leader, id)));
         var relayed = Relays.of(state, id)
                 .or(() -> state.instance(leader.instance()).filter(_ -> state.isStandby()))
                 .map(relay -> plainly.by(relay(relay)))
@@ -71,6 +75,26 @@ public final class Assignments {
         return Relays.sourceFor(state, id)
                 .map(source -> relayed.copying(relay(source)))
                 .orElse(relayed);
+    }
+
+    /** A standby cluster follows the history of its upstream, wherever that goes. */
+    private Optional<RecordedHistory> history() {
+        return state.leader()
+                .filter(_ -> !state.isStandby())
+                .map(leader -> new RecordedHistory(leader.timeline(), leader.begins()));
+    }
+
+    private Optional<RecordedHistory> promotion() {
+        return history().filter(history -> history.reliedOn().isPresent());
+    }
+
+    /** A restore gives up all that the other members have, and may reuse their timeline ID. */
+    private boolean mayPredateRestore(Leadership leader, InstanceId id) {
+        return leader.begins().isEmpty()
+                && state.instance(id)
+                        .filter(instance -> instance.membership() == Membership.LOST
+                                && !instance.since().isAfter(leader.since()))
+                        .isPresent();
     }
 
     private static Assignment.Relay relay(InstanceState standby) {
@@ -91,9 +115,13 @@ public final class Assignments {
                                 ? lead(
                                                 f.epoch(),
                                                 false,
-                                                Optional.empty(),
+                                                CandidateReplay.required(state, f),
                                                 quorum(state.standbys(), f.revokedAt(), f.shared()))
                                         .with(f.restored().map(_ -> f.operation()))
+                                        .continuing(promotion()
+                                                .filter(_ -> state.isLedBy(id)
+                                                        && f.restored().isEmpty()
+                                                        && f.shared().isEmpty()))
                                 : isThoughtLost(f, id)
                                         ? follow(f.epoch(), f.to(), false).asThoughtLost()
                                         : follow(f.epoch(), f.to(), false).having(f.shared()));

@@ -154,6 +154,11 @@ final class ChangeProgress {
                 .isPresent();
     }
 
+    /** Whether {@code id} keeps its last assignment for now. */
+    static boolean isHeldBack(ClusterState state, Observations seen, InstanceId id, Instant now) {
+        return isToBeHeardFirst(state, seen, id, now) || CandidateReplay.holdsBack(state, seen, id, now);
+    }
+
     private FoundFailover found(LeadershipChange.Failover change) {
         return new FoundFailover(state, seen, timings, now, change, replaced(change));
     }
@@ -260,6 +265,10 @@ final class ChangeProgress {
         var failure = checkpoint.get().failure();
         if (failure.isPresent()) {
             return abandon(change, "the checkpoint on the primary failed: " + failure.get());
+        }
+        var damage = seen.node(change.to()).storage().damage();
+        if (damage.isPresent()) {
+            return abandon(change, change.to() + " has " + damage.get().sentence());
         }
         if (Streaming.isConfirmed(state, seen, change.to())) {
             return Reaction.of(new SwitchoverPrepared(change.operation(), change.from(), now));
@@ -406,6 +415,10 @@ final class ChangeProgress {
         if (other.isPresent()) {
             return Optional.of(
                     "%s, the candidate of an aborted failover, has acquired the leader key".formatted(other.get()));
+        }
+        var unreadable = CandidateReplay.failure(state, seen, change);
+        if (unreadable.isPresent() || CandidateReplay.advances(state, seen, change, now)) {
+            return unreadable;
         }
         var candidate = change.subject();
         var node = seen.node(candidate);

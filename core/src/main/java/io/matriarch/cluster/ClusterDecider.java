@@ -39,6 +39,7 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -457,11 +458,20 @@ public final class ClusterDecider {
     }
 
     private Decision failover(ClusterCommand.Failover command) {
-        var refusal = refusalOfChange(command.candidate());
+        var readable = command.candidate()
+                .filter(id -> command.force() && state.isLedBy(id) && !state.isStandby())
+                .flatMap(id -> seen.node(id).storage().damage())
+                .flatMap(WalDamage::readable);
+        var refusal = refusalOfChange(command.candidate().filter(_ -> readable.isEmpty()));
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
         var leader = state.leader().orElseThrow();
+        if (readable.isPresent()) {
+            var forced = new FailoverDecision(state, seen, now)
+                    .forcedOnDamagedLeader(ids.next(), leader, readable.get(), evidenceOf(leader, command));
+            return new Decision.Accepted(Optional.of(forced.operation()), List.of(forced));
+        }
         if (state.isQuorum() && !(command.force() && mayOnlyBeForced(leader, command))) {
             return revocation(leader, command);
         }

@@ -186,6 +186,7 @@ public final class ClusterReactions {
             Promotion.event(state, seen, now, ids).ifPresent(events::add);
         }
         if (events.isEmpty()) {
+            events.addAll(byAgent ? List.of() : RebuildProgress.events(state, seen, now));
             events.addAll(endedTasks());
             events.addAll(byAgent ? List.of() : HealthProgress.events(state, seen, now));
         }

@@ -8,6 +8,8 @@ import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.event.InstanceHealthChanged;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.WalDamage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ final class HealthProgress {
 
     /** What load causes for moments is recorded only when it stays, and so is every recovery: else a flapping condition floods the journal. */
     private static Duration wait(ClusterState state, AgentReport report) {
+        if (damage(report).isPresent()) {
+            return Duration.ZERO;
+        }
         var tolerance = Timings.of(state.settings()).tolerance();
         return report.ailment()
                 .map(ailment -> switch (ailment) {
@@ -63,12 +68,19 @@ final class HealthProgress {
     }
 
     private static boolean isRecorded(AgentReport report, InstanceState instance) {
+        if (damage(report).isPresent()) {
+            return damage(report).equals(instance.ailment());
+        }
         return report.ailment()
                 .map(ailment -> instance.ailment().filter(ailment::isRecordedAs).isPresent())
                 .orElseGet(instance.ailment()::isEmpty);
     }
 
     private static Optional<String> ailment(AgentReport report) {
-        return report.ailment().map(Ailment::words);
+        return damage(report).or(() -> report.ailment().map(Ailment::words));
+    }
+
+    private static Optional<String> damage(AgentReport report) {
+        return report.storage().flatMap(StorageReport::damage).map(WalDamage::sentence);
     }
 }

@@ -12,6 +12,7 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.util.ArrayList;
@@ -178,7 +179,8 @@ final class InstanceRows {
 
     private static Optional<String> note(NodeView node) {
         var activity = node.report().flatMap(AgentReport::activity).map(InstanceRows::describe);
-        var ailment = node.report().flatMap(AgentReport::ailment).map(AgentReport.Ailment::words);
+        var ailment = storage(node)
+                .or(() -> node.report().flatMap(AgentReport::ailment).map(AgentReport.Ailment::words));
         var error = node.postgres()
                 .filter(server -> server.state() == PostgresReport.ServerState.UNKNOWN
                         || server.state() == PostgresReport.ServerState.STARTING)
@@ -200,6 +202,21 @@ final class InstanceRows {
                         .map(step -> gone.why() + "; " + step)
                         .orElse(gone.why()));
         };
+    }
+
+    private static Optional<String> storage(NodeView node) {
+        return node.report()
+                .flatMap(report -> node.storage()
+                        .kept()
+                        .map(wal -> StorageReport.whyKept(report.instance(), wal))
+                        .or(() -> node.storage()
+                                .damage()
+                                .map(damage -> damage.sentence()
+                                        + report.activity()
+                                                .map(InstanceRows::describe)
+                                                .or(report::obstacle)
+                                                .map("; %s"::formatted)
+                                                .orElse(""))));
     }
 
     /** What is wrong around a server that is well itself, or with its parameters. */

@@ -51,7 +51,8 @@ final class AsyncFailover implements FailoverRule {
         var tried = state.suspicion()
                 .filter(s -> s.restartOrdered() || s.isLastTried(leader.instance()))
                 .isPresent();
-        var lost = hasNoData();
+        var damage = new WalTrust(state, seen).damage(leader.instance());
+        var lost = hasNoData() || damage.isPresent();
         if (WithoutEtcd.isEverybody(state, leader, seen)) {
             return tried || lost
                     ? waitForEtcd(evidence)
@@ -61,7 +62,8 @@ final class AsyncFailover implements FailoverRule {
             return promoteBest(
                     evidence,
                     stopped.seenAt(),
-                    "the primary's data directory is missing or belongs to another cluster");
+                    damage.map("the primary cannot be restarted: %s"::formatted)
+                            .orElse("the primary's data directory is missing or belongs to another cluster"));
         }
         if (tried || (stopped.endOfWal().isEmpty() && !confirmation.isInCurrentEpoch())) {
             return promoteBest(evidence, stopped.seenAt(), "PostgreSQL on the primary stopped and did not restart");

@@ -11,6 +11,7 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.WalPosition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +66,7 @@ public record CandidateRanking(
                                 seen.node(instance.id()).backlog())
                         .thenComparing(instance -> !zones.isPreferred(instance.id()))
                         .thenComparing(instance -> -instance.spec().priority()))
-                .map(instance -> judge(state, leader, instance, seen.node(instance.id()), bar))
+                .map(instance -> judge(state, leader, instance, seen, bar))
                 .toList();
         var favored = state.instances().keySet().stream()
                 .filter(id -> bar.planned() && zones.isPreferred(id))
@@ -75,9 +76,9 @@ public record CandidateRanking(
 
     /** The most WAL that any instance is known to have, or the leader to have had. */
     static Lsn lastKnownEnd(ClusterState state, Observations seen) {
+        var trust = new WalTrust(state, seen);
         return state.instances().keySet().stream()
-                .map(seen::node)
-                .flatMap(node -> node.position().stream())
+                .flatMap(id -> trust.lost(id).map(WalPosition::lsn).or(seen.node(id)::position).stream())
                 .reduce(leadersEnd(state, seen), Lsn::max);
     }
 
@@ -128,10 +129,12 @@ public record CandidateRanking(
     }
 
     private static CandidateVerdict judge(
-            ClusterState state, Leadership leader, InstanceState instance, NodeView node, Bar bar) {
-        var received = node.position();
+            ClusterState state, Leadership leader, InstanceState instance, Observations seen, Bar bar) {
+        var node = seen.node(instance.id());
+        var received = node.readable();
         var lag = shared(leader, node).map(position -> bar.end().bytesAheadOf(position));
-        var objection = objection(state, leader, instance, node, bar, lag);
+        var objection = objectionToStorage(new WalTrust(state, seen), instance.id(), bar, lag)
+                .or(() -> objection(state, leader, instance, node, bar, lag));
         return new CandidateVerdict(
                 instance.id(),
                 objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
@@ -148,7 +151,7 @@ public record CandidateRanking(
      */
     private static Optional<Lsn> shared(Leadership leader, NodeView node) {
         if (!isBehindInTimeline(leader, node)) {
-            return node.position();
+            return node.readable();
         }
         return leader.begins()
                 .filter(_ -> node.postgres()
@@ -156,7 +159,7 @@ public record CandidateRanking(
                         .filter(timeline ->
                                 timeline.value() + 1 == leader.timeline().value())
                         .isPresent())
-                .flatMap(fork -> node.position().map(fork::min));
+                .flatMap(fork -> node.readable().map(fork::min));
     }
 
     private static boolean isBehindInTimeline(Leadership leader, NodeView node) {
@@ -198,6 +201,15 @@ public record CandidateRanking(
         return objectionToHistory(state, leader, node, bar, lag);
     }
 
+    /** A failover may promote a damaged standby with the WAL that it can read, if that is enough. */
+    private static Optional<String> objectionToStorage(WalTrust trust, InstanceId id, Bar bar, Optional<Long> lag) {
+        var isEnough = !bar.planned()
+                && lag.filter(bytes -> bytes <= bar.mayLackBytes()).isPresent();
+        return trust.divergence(id)
+                .filter(_ -> bar.mayLackBytes() != Long.MAX_VALUE)
+                .or(() -> trust.damage(id).filter(_ -> !isEnough));
+    }
+
     private static Optional<String> objectionToHistory(
             ClusterState state, Leadership leader, NodeView node, Bar bar, Optional<Long> lag) {
         var server = node.postgres().orElseThrow();
@@ -212,7 +224,7 @@ public record CandidateRanking(
             return Optional.of("is on timeline %s, but the primary was on timeline %s"
                     .formatted(server.timeline().orElseThrow(), leader.timeline()));
         }
-        if (node.position().isEmpty()) {
+        if (node.readable().isEmpty()) {
             return Optional.of("its WAL position is unknown");
         }
         return lag.filter(bytes -> bytes > bar.mayLackBytes())

@@ -1,7 +1,9 @@
 package io.matriarch.failover;
 
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.WalPosition;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -11,8 +13,15 @@ import java.util.Optional;
  * @param walAt when the end of its WAL last made progress: flushed on a primary, received on a standby
  * @param healthAt when its health condition appeared, changed or ended
  * @param fencedSinceReport whether PostgreSQL was killed over SSH after the last report, which is then out of date
+ * @param highest the most WAL that it has reported since it last caught up with the primary
  */
-public record Changes(Optional<Instant> walAt, Optional<Instant> healthAt, boolean fencedSinceReport) {
+public record Changes(
+        Optional<Instant> walAt, Optional<Instant> healthAt, boolean fencedSinceReport, Optional<WalPosition> highest) {
+
+    /** Before any WAL position was reported. */
+    public Changes(Optional<Instant> walAt, Optional<Instant> healthAt, boolean fencedSinceReport) {
+        this(walAt, healthAt, fencedSinceReport, Optional.empty());
+    }
 
     static final Changes NONE = new Changes(Optional.empty(), Optional.empty(), false);
 
@@ -26,7 +35,38 @@ public record Changes(Optional<Instant> walAt, Optional<Instant> healthAt, boole
                 .map(_ -> at);
         var sameHealth =
                 previous.filter(last -> last.ailment().equals(next.ailment())).isPresent();
-        return new Changes(moved.or(() -> walAt), sameHealth ? healthAt : Optional.of(at), false);
+        return new Changes(
+                moved.or(() -> walAt),
+                sameHealth ? healthAt : Optional.of(at),
+                false,
+                highestAfter(previous, next.postgres()));
+    }
+
+    /** Only a running server counts, because it reports flushed WAL. A primary's position, and another database system, start anew. */
+    private Optional<WalPosition> highestAfter(Optional<AgentReport> previous, PostgresReport server) {
+        var isOtherSystem = server.system().isPresent()
+                && previous.flatMap(last -> last.postgres().system())
+                        .filter(system -> !system.equals(server.system().get()))
+                        .isPresent();
+        var before = isOtherSystem ? Optional.<WalPosition>empty() : highest;
+        return endOf(server)
+                .filter(_ -> server.state() == PostgresReport.ServerState.RUNNING)
+                .filter(end ->
+                        server.isWritable() || before.filter(end::isBehind).isEmpty())
+                .or(() -> before);
+    }
+
+    static Optional<WalPosition> endOf(PostgresReport server) {
+        return server.timeline().flatMap(timeline -> server.position().map(lsn -> new WalPosition(timeline, lsn)));
+    }
+
+    /** A standby that has caught up with the primary has all that it ever acknowledged. */
+    Changes caughtUp(Optional<PostgresReport> server) {
+        return new Changes(
+                walAt,
+                healthAt,
+                fencedSinceReport,
+                server.flatMap(Changes::endOf).or(() -> highest));
     }
 
     static boolean isProgress(Optional<Lsn> before, Lsn end) {
@@ -35,6 +75,6 @@ public record Changes(Optional<Instant> walAt, Optional<Instant> healthAt, boole
     }
 
     Changes fenced() {
-        return new Changes(walAt, healthAt, true);
+        return new Changes(walAt, healthAt, true, highest);
     }
 }

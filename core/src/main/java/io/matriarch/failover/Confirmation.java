@@ -86,7 +86,7 @@ final class Confirmation {
                 holder,
                 Verdict.CHOSEN,
                 "holds the leader key",
-                node.position(),
+                node.readable(),
                 node.postgres().flatMap(PostgresReport::timeline),
                 Optional.empty());
         return new Assessment.Promote(

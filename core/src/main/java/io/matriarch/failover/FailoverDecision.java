@@ -4,6 +4,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.FailoverStarted;
@@ -11,6 +12,7 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.Restoration;
 import java.time.Instant;
@@ -77,6 +79,22 @@ public final class FailoverDecision {
                 candidate, reason, evidence, ranking.choosing(candidate), standbysUnder(candidate), Optional.empty());
         return LossBound.stated(
                 state, seen, started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty()));
+    }
+
+    /** An operator accepts that the leader continues with its WAL up to {@code readable}. */
+    public FailoverStarted forcedOnDamagedLeader(
+            OperationId operation, Leadership leader, Lsn readable, List<Evidence> evidence) {
+        var choice = new Assessment.Promote(
+                leader.instance(),
+                "an operator forced the leader to continue without its WAL after " + readable,
+                evidence,
+                List.of(),
+                standbysUnder(leader.instance()),
+                Optional.empty());
+        var known = CandidateRanking.lastKnownEnd(state, seen).bytesAheadOf(readable);
+        return started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty())
+                .having(Optional.of(new SharedWal(leader.epoch(), leader.timeline(), readable)))
+                .losing(new PossibleLoss(known, Optional.empty()));
     }
 
     /** A switchover in a standby cluster: no instance accepts writes, so none has to stop first. */

@@ -52,7 +52,7 @@ final class Fencing {
     private boolean mayBeVouchedFor(NodeView node) {
         var stopped = node.isAttached()
                 && node.postgres().filter(PostgresReport::isStopped).isPresent();
-        return standbys.areRequired() && !stopped && standbys.revocable().isEmpty();
+        return standbys.areRequired() && !stopped && !standbys.canBeDetached();
     }
 
     /** The standbys that still receive WAL from it. */

@@ -23,7 +23,8 @@ public final class LossBound {
     /** Why a failover might lose more than {@code pg_rpo}, however near a candidate is to the WAL that was reported. */
     public static Optional<String> objection(ClusterState state, Leadership leader, Observations seen) {
         var endIsReported =
-                server(leader, seen).flatMap(PostgresReport::position).isPresent();
+                server(leader, seen).flatMap(PostgresReport::position).isPresent()
+                        && new WalTrust(state, seen).damage(leader.instance()).isEmpty();
         return isOnRecord(leader, seen) && !endIsReported && !state.isStandby() && !state.isQuorum()
                 ? Optional.of(
                         "%s recorded in etcd that its standbys may lag by more than pg_rpo (%d bytes), and the end of its WAL is unknown; bring it back, or accept the loss with `matriarch failover %s --force`"
@@ -63,16 +64,16 @@ public final class LossBound {
 
     private static PossibleLoss loss(
             ClusterState state, Leadership leader, Observations seen, InstanceId candidate, long lagBytes) {
-        if (server(leader, seen)
-                .filter(PostgresReport::isStopped)
-                .flatMap(PostgresReport::position)
-                .isPresent()) {
+        if (server(leader, seen).filter(PostgresReport::isStopped).isPresent()
+                && new WalTrust(state, seen).isEndOfWal(leader.instance())) {
             return PossibleLoss.exactly(lagBytes);
         }
-        if (state.isQuorum() || isOnRecord(leader, seen)) {
+        if (state.isQuorum()
+                || isOnRecord(leader, seen)
+                || seen.node(candidate).storage().kept().isPresent()) {
             return new PossibleLoss(lagBytes, Optional.empty());
         }
-        var has = seen.node(candidate).position().orElse(Lsn.ZERO);
+        var has = seen.node(candidate).readable().orElse(Lsn.ZERO);
         var best = state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()))
                 .flatMap(id -> seen.node(id).lastEnd().stream())

@@ -8,6 +8,8 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.WalDamage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -176,7 +178,7 @@ public record NodeView(
                 Optional.of(at),
                 fencedAt,
                 step,
-                changes);
+                changes.caughtUp(postgres()));
     }
 
     public NodeView fenced(Instant at) {
@@ -231,6 +233,16 @@ public record NodeView(
     /** The server, when its agent has ever reported. */
     public Optional<PostgresReport> postgres() {
         return report.map(AgentReport::postgres);
+    }
+
+    /** What its agent last reported of its storage. */
+    public StorageReport storage() {
+        return report.flatMap(AgentReport::storage).orElse(StorageReport.NONE);
+    }
+
+    /** Where its recovery would end, as far as is known. */
+    public Optional<Lsn> readable() {
+        return storage().damage().map(WalDamage::readable).orElseGet(this::position);
     }
 
     /** The end of the WAL it is known to have. */

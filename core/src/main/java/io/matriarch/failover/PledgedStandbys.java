@@ -46,6 +46,7 @@ public final class PledgedStandbys {
     private final Epoch epoch;
     private final List<InstanceId> lastResorts;
     private final Zones zones;
+    private final WalTrust trust;
     private final TreeMap<InstanceId, Position> pledged = new TreeMap<>();
     /** Where the WAL of the old leader ends, when that one has stopped and pledged itself. */
     private final Optional<Position> end;
@@ -72,13 +73,15 @@ public final class PledgedStandbys {
         this.epoch = epoch;
         this.lastResorts = LastResorts.of(state, seen);
         this.zones = Zones.of(state);
+        this.trust = new WalTrust(state, seen);
         for (var id : state.instances().keySet()) {
-            if (!id.equals(old) && hasPledged(seen.node(id))) {
+            if (!id.equals(old) && hasPledged(seen.node(id)) && trust.lost(id).isEmpty()) {
                 position(seen.node(id)).ifPresent(position -> pledged.put(id, position));
             }
         }
         end = Optional.of(seen.node(old))
                 .filter(this::hasPledged)
+                .filter(_ -> trust.isEndOfWal(old))
                 .filter(node ->
                         node.postgres().filter(PostgresReport::isStopped).isPresent())
                 .flatMap(PledgedStandbys::position)
@@ -236,7 +239,7 @@ public final class PledgedStandbys {
         if (state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isPresent()) {
             return Optional.of("is kept stopped by a major upgrade");
         }
-        return isStandby(seen.node(id)) ? Optional.empty() : Optional.of("its PostgreSQL is not a standby");
+        return isStandby(seen.node(id)) ? trust.objection(id) : Optional.of("its PostgreSQL is not a standby");
     }
 
     /** One that is stopped is started as a standby of nobody first. */
@@ -262,7 +265,9 @@ public final class PledgedStandbys {
         var node = seen.node(id);
         var has = Optional.ofNullable(pledged.get(id));
         var most = pledged.values().stream().max(Comparator.naturalOrder()).map(Position::lsn);
-        var objection = has.isPresent() ? objection(id) : Optional.of("has not detached for epoch " + epoch);
+        var objection = has.isPresent()
+                ? objection(id)
+                : trust.objection(id).or(() -> Optional.of("has not detached for epoch " + epoch));
         return new CandidateVerdict(
                 id,
                 id.equals(chosen) ? Verdict.CHOSEN : objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
@@ -300,7 +305,8 @@ public final class PledgedStandbys {
                 .filter(other ->
                         !other.getKey().equals(next) && other.getValue().equals(end))
                 .map(Map.Entry::getKey)
-                .filter(id -> seen.node(id).hasStreamedFrom(leader))
+                .filter(id -> seen.node(id).hasStreamedFrom(leader)
+                        && trust.objection(id).isEmpty())
                 .toList());
         this.end.filter(end::equals).ifPresent(_ -> others.add(old));
         return others;
@@ -316,7 +322,10 @@ public final class PledgedStandbys {
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(next))
                 .toList();
-        var there = others.stream().filter(pledged::containsKey).toList();
+        var there = others.stream()
+                .filter(pledged::containsKey)
+                .filter(id -> trust.divergence(id).isEmpty())
+                .toList();
         return there.isEmpty()
                 ? zones.restrict(next, StandbySet.of(others))
                 : state.standbysOf(zones.synchronousFor(next, there));

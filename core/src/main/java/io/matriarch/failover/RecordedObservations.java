@@ -12,6 +12,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.StorageReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -77,7 +78,14 @@ public final class RecordedObservations {
                 node.lastWellAt().filter(_ -> leads),
                 node.streamingSeenAt(),
                 node.fencedAt(),
-                node.changes().fencedSinceReport());
+                node.changes().fencedSinceReport(),
+                node.storage().conditions().unlessEmpty(),
+                node.changes()
+                        .highest()
+                        .filter(had -> node.postgres()
+                                .flatMap(Changes::endOf)
+                                .filter(has -> has.isBehind(had))
+                                .isPresent()));
     }
 
     private static Observed.Report report(AgentReport report, boolean leads, boolean withSlots) {
@@ -132,7 +140,7 @@ public final class RecordedObservations {
                 node.attached()
                         ? new Contact.Attached(node.since())
                         : new Contact.Detached(node.since(), node.hostAnswers(), "unreachable"),
-                node.report().map(report -> restore(node.instance(), report)),
+                node.report().map(report -> restore(node.instance(), report, node.storage())),
                 node.reportedAt(),
                 node.lastEnd(),
                 List.of(),
@@ -142,10 +150,10 @@ public final class RecordedObservations {
                 node.streamingSeenAt(),
                 node.fencedAt(),
                 Optional.empty(),
-                new Changes(node.walProgressAt(), Optional.empty(), node.fencedSinceReport()));
+                new Changes(node.walProgressAt(), Optional.empty(), node.fencedSinceReport(), node.highest()));
     }
 
-    private static AgentReport restore(InstanceId instance, Observed.Report report) {
+    private static AgentReport restore(InstanceId instance, Observed.Report report, Optional<StorageReport> storage) {
         var disk = report.freeBytes().map(free -> new Supplies.Disk(free, free));
         var server = new PostgresReport(
                 report.state(),
@@ -179,6 +187,8 @@ public final class RecordedObservations {
                                 new Appeal(leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)),
                 Optional.empty(),
                 report.probe(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                storage);
     }
 }

@@ -32,6 +32,7 @@ final class Revocation implements FailoverRule {
     private final Timings timings;
     private final Instant now;
     private final SynchronousStandbys standbys;
+    private final WalTrust trust;
 
     Revocation(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         this.state = state;
@@ -39,6 +40,7 @@ final class Revocation implements FailoverRule {
         this.seen = seen;
         this.timings = timings;
         this.now = now;
+        this.trust = new WalTrust(state, seen);
         this.standbys = new SynchronousStandbys(state, leader, seen, timings, now);
     }
 
@@ -49,6 +51,14 @@ final class Revocation implements FailoverRule {
     @Override
     public Assessment whenStopped(LeaderCondition.Stopped stopped) {
         var evidence = evidence(stopped);
+        var damage = trust.damage(leader.instance());
+        if (damage.isPresent()) {
+            return isRevocable()
+                    ? revoke(
+                            "the primary cannot be restarted: " + damage.get(),
+                            said(stopped).evidence())
+                    : refuse(evidence);
+        }
         if (isRevocable()) {
             return wasStoppedInVain() && isUnchallenged()
                     ? leadAgain("the previous failover attempt was aborted", evidence)
@@ -81,6 +91,8 @@ final class Revocation implements FailoverRule {
 
     private Optional<InstanceId> complete(LeaderCondition.Stopped stopped) {
         return standbys.counted()
+                .filter(id -> trust.isEndOfWal(leader.instance())
+                        && trust.objection(id).isEmpty())
                 .filter(id -> stopped.endOfWal()
                         .filter(end -> positionOf(id).isAtLeast(end))
                         .isPresent())
@@ -100,6 +112,7 @@ final class Revocation implements FailoverRule {
     private boolean wasStoppedInVain() {
         return leader.epoch().isBefore(state.epoch())
                 && !Room.isSpent(seen.node(leader.instance()))
+                && trust.damage(leader.instance()).isEmpty()
                 && state.suspicion()
                         .filter(s -> s.isLastTried(leader.instance()))
                         .isEmpty();

@@ -49,12 +49,33 @@ final class SynchronousStandbys {
 
     /** Whether enough standbys can be asked to pledge, and one of them may lead; asked in vain, they would only be missed. */
     Optional<StoredStandbys> revocable() {
-        var reachable = reachable();
+        return revocableBy(new WalTrust(state, seen).counting(reachable()));
+    }
+
+    /** The same whatever their WAL is worth: a damaged standby stops acknowledging like any other. */
+    boolean canBeDetached() {
+        return revocableBy(reachable()).isPresent();
+    }
+
+    private Optional<StoredStandbys> revocableBy(SortedSet<InstanceId> reachable) {
         return record().filter(stored -> stored.record().isRevokedBy(reachable)).filter(_ -> hasHeir(reachable));
     }
 
     String arithmetic() {
-        var reachable = reachable();
+        var trust = new WalTrust(state, seen);
+        var counting = trust.counting(reachable());
+        var others = reachable().stream()
+                .filter(id -> !counting.contains(id))
+                .map(id -> "%s does not count (%s)"
+                        .formatted(id, trust.objection(id).orElseThrow()))
+                .toList();
+        return others.isEmpty()
+                ? arithmetic(counting)
+                : "%s; %s. An acknowledged commit may be in WAL that no reachable standby can read: bring back %s, or accept the loss with `matriarch failover %s --force`"
+                        .formatted(arithmetic(counting), String.join("; ", others), leader.instance(), state.name());
+    }
+
+    private String arithmetic(SortedSet<InstanceId> reachable) {
         if (!reachable.isEmpty() && !hasHeir(reachable)) {
             return "no reachable, promotable standby is known to have the primary's WAL";
         }

@@ -139,7 +139,8 @@ class ClusterReactionsTest {
     void tellsTheOldLeaderToFollowAndTheCandidateToLeadInTheNextEpoch() {
         var scene = crashedWithACompleteStandby().react();
         assertThat(Assignments.of(scene.state(), instance(2)))
-                .contains(new Assignment.Lead(new Epoch(2), false, scene.state().system(), Optional.empty()));
+                .contains(new Assignment.Lead(
+                        new Epoch(2), false, scene.state().system(), Optional.of(Lsn.parse("0/3000500"))));
         assertThat(Assignments.of(scene.state(), instance(1)))
                 .hasValueSatisfying(assignment -> assertThat(assignment)
                         .isInstanceOfSatisfying(Assignment.Follow.class, follow -> {

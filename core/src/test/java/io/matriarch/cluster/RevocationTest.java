@@ -28,6 +28,7 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -315,7 +316,7 @@ class RevocationTest {
                         new Epoch(2),
                         false,
                         scene.state().system(),
-                        Optional.empty(),
+                        Optional.of(Lsn.parse("0/3000600")),
                         Optional.of(new Assignment.Quorum(StandbySet.of(List.of(instance(2))), Optional.of(7L)))));
         assertThat(Assignments.of(scene.state(), instance(2)))
                 .get()

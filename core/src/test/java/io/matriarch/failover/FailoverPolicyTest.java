@@ -199,10 +199,10 @@ class FailoverPolicyTest {
         var scene = aCluster()
                 .after(Duration.ofSeconds(60))
                 .etcdFallsSilent()
-                .postgresCrashes(1, "0/5000")
+                .postgresCrashes(1, "0/3005000")
                 .appealing(1, appeal())
-                .standbyAt(2, "0/5000")
-                .standbyAt(3, "0/5000");
+                .standbyAt(2, "0/3005000")
+                .standbyAt(3, "0/3005000");
         assertThat(scene.assessed()).isInstanceOf(Assessment.RestartLeader.class);
     }
 

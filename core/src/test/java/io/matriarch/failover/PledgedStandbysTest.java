@@ -186,7 +186,10 @@ class PledgedStandbysTest {
     /** A candidate took the key after it was given up, and has acknowledged by its own record. */
     @Test
     void howTheOldLeaderEndedSaysNothingOfWhatALaterOneAcknowledged() {
-        scene.pledgedLeaderAt(1, "0/3000500").pledgedAt(2, "0/3000500").cutOffStandbyAt(3, "0/3000900");
+        scene.pledgedLeaderAt(1, "0/3000500")
+                .pledgedAt(2, "0/3000500")
+                .cutOffStandbyAt(3, "0/3000900")
+                .onTimeline(3, 2);
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
         assertThat(best(StandbyRecord.settled(new Epoch(2), BOTH_NEEDED.current())))
                 .isEmpty();

@@ -42,6 +42,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -442,6 +443,33 @@ public final class Scene {
                 last.archive(),
                 probe,
                 awaitsFirstWrite);
+        reports.put(instance(seq), report);
+        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        return this;
+    }
+
+    /** What it said last, and this of its storage. */
+    public Scene withStorage(int seq, StorageReport storage) {
+        var last = lastReport(seq);
+        var report = new AgentReport(
+                last.sequence(),
+                last.instance(),
+                last.accepted(),
+                last.postgres(),
+                last.heldEpoch(),
+                last.authority(),
+                last.activity(),
+                last.outcomes(),
+                last.obstacle(),
+                last.pledged(),
+                last.ailment(),
+                last.troubles(),
+                last.appeal(),
+                last.archive(),
+                last.probe(),
+                last.awaitsFirstWrite(),
+                Optional.empty(),
+                Optional.of(storage));
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

@@ -190,7 +190,7 @@ final class Crew {
             case MANAGED, LEAVING -> {
                 var whole = true;
                 for (var id : byUrgency(state)) {
-                    whole &= !ChangeProgress.isToBeHeardFirst(state, seen, id, now) && assign(state, seen, id);
+                    whole &= !ChangeProgress.isHeldBack(state, seen, id, now) && assign(state, seen, id);
                 }
                 yield whole;
             }

@@ -143,7 +143,9 @@ final class Forecast {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER)),
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                report.storage());
     }
 
     /**

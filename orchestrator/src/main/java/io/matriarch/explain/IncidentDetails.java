@@ -176,7 +176,9 @@ final class IncidentDetails {
         }
         var mayHaveDiverged = events.newPrimary().isPresent()
                 && !incident.loss().atMostBytes().equals(Optional.of(0L));
-        if (mayHaveDiverged && !events.quarantine().containsKey(old)) {
+        if (mayHaveDiverged
+                && !events.quarantine().containsKey(old)
+                && !events.rebuilds().containsKey(old)) {
             notes.add(
                     events.rejoin().isEmpty()
                             ? "%s has not rejoined. Which transactions only it has is known once it has been rewound."

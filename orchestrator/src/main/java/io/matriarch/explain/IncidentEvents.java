@@ -23,6 +23,9 @@ import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.Rebuild;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +77,9 @@ final class IncidentEvents {
     private final ClusterState before;
     private final List<Step> steps = new ArrayList<>();
     private final SortedMap<InstanceId, QuarantinedWal> quarantine = new TreeMap<>();
+    private final SortedMap<InstanceId, Rebuild> rebuilds = new TreeMap<>();
+    private Optional<Lsn> reliedOn = Optional.empty();
+    private Timeline timeline;
     private Optional<Step> rejoin = Optional.empty();
     private InstanceId primary;
     private boolean open = true;
@@ -83,11 +89,14 @@ final class IncidentEvents {
         this.kind = kind;
         this.before = before;
         primary = oldPrimary();
+        timeline = leader().timeline();
     }
 
     void add(Step step, ClusterState after) {
         steps.add(step);
         primary = after.leader().map(Leadership::instance).orElse(primary);
+        reliedOn = after.leader().flatMap(Leadership::begins);
+        timeline = after.leader().map(Leadership::timeline).orElse(timeline);
         open = !isInterrupted() && !isSettled(after);
     }
 
@@ -123,6 +132,33 @@ final class IncidentEvents {
 
     void quarantined(InstanceId instance, QuarantinedWal wal) {
         quarantine.put(instance, wal);
+    }
+
+    /** A clone after a failed rewind can no longer count what it discards. */
+    void rebuilt(InstanceId instance, Rebuild rebuild) {
+        rebuilds.merge(
+                instance, rebuild, (earlier, later) -> earlier.method() == Rebuild.Method.KEEP ? later : earlier);
+    }
+
+    /** The member was promoted, or streams without a clone, so the WAL that it kept is the primary's. */
+    void recovered(InstanceId instance) {
+        rebuilds.computeIfPresent(instance, (_, rebuild) -> rebuild.method() == Rebuild.Method.KEEP ? null : rebuild);
+    }
+
+    /** What members had that the primary after it lacked. */
+    SortedMap<InstanceId, Rebuild> rebuilds() {
+        return rebuilds;
+    }
+
+    /** Whether the primary was on {@code other} at its start or during it, and on a later timeline at its end. */
+    boolean ends(Timeline other) {
+        return leader().timeline().compareTo(other) <= 0 && other.compareTo(timeline) < 0;
+    }
+
+    /** The position that the new primary should have reached, where it was promoted from the old one's timeline. */
+    Optional<Lsn> reliedOn() {
+        return reliedOn.filter(_ -> newPrimary().isPresent()
+                && timeline.value() == leader().timeline().value() + 1);
     }
 
     Kind kind() {

@@ -6,9 +6,13 @@ import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.text.Amounts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,11 +20,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The incidents of one cluster, folded from its events. It can be fed more events later. Not thread-safe. */
 public final class IncidentLog {
 
     private final List<IncidentEvents> incidents = new ArrayList<>();
+    private final SortedMap<InstanceId, IncidentEvents> keeping = new TreeMap<>();
     private ClusterState state;
     private long sequence;
     private Optional<Instant> managedSince = Optional.empty();
@@ -57,7 +64,36 @@ public final class IncidentLog {
         open().ifPresent(incident -> incident.add(step, state));
         if (event instanceof InstanceJoined joined) {
             noteRejoin(step, joined);
+            recovered(joined.instance());
+        } else if (event instanceof InstanceRebuildStarted started) {
+            noteRebuild(started.instance(), started.rebuild());
+        } else if (event instanceof InstanceRebuildRefused refused) {
+            noteRebuild(refused.instance(), refused.rebuild());
+        } else if (event instanceof FailoverCompleted completed) {
+            recovered(completed.leader());
         }
+    }
+
+    /** Discarded WAL belongs to the incident that ended its timeline. What a primary has lost of its own timeline belongs to the last one. */
+    private void noteRebuild(InstanceId instance, Rebuild rebuild) {
+        var since = managedSince.orElse(Instant.MIN);
+        rebuild.wal()
+                .flatMap(wal -> incidents.reversed().stream()
+                        .takeWhile(incident -> !incident.first().event().at().isBefore(since))
+                        .filter(incident -> incident.ends(wal.timeline()))
+                        .findFirst()
+                        .or(() -> last().filter(_ -> wal.beyondDecision())))
+                .map(incident -> keeping.getOrDefault(instance, incident))
+                .ifPresent(incident -> {
+                    incident.rebuilt(instance, rebuild);
+                    if (rebuild.method() == Rebuild.Method.KEEP) {
+                        keeping.put(instance, incident);
+                    }
+                });
+    }
+
+    private void recovered(InstanceId instance) {
+        Optional.ofNullable(keeping.remove(instance)).ifPresent(incident -> incident.recovered(instance));
     }
 
     private void noteLifecycle(ClusterEvent event) {

@@ -8,12 +8,18 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.WalPosition;
 import io.matriarch.story.EventSentences;
 import io.matriarch.text.Amounts;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What an incident lost: as bounded at the decision, and as found later in quarantined WAL. */
 final class IncidentLoss {
@@ -29,6 +35,10 @@ final class IncidentLoss {
         }
         if (events.before().isStandby()) {
             return none("none: a standby cluster fetches missing WAL from its upstream");
+        }
+        var beyond = beyondDecision(events);
+        if (beyond.isPresent()) {
+            return beyond.get();
         }
         var promotions = promotions(events);
         if (promotions.isEmpty()) {
@@ -54,7 +64,7 @@ final class IncidentLoss {
         for (var step : events.steps()) {
             switch (step.event()) {
                 case FailoverStarted e
-                when !e.from().equals(Optional.of(e.to())) ->
+                when !e.from().equals(Optional.of(e.to())) || e.possibleLoss().isPresent() ->
                     started.merge(
                             e.to(), e, (earlier, later) -> atDecision(later).isPresent() ? later : earlier);
                 case LeaderPromoted e when started.containsKey(e.leader()) -> effective.add(started.get(e.leader()));
@@ -84,13 +94,75 @@ final class IncidentLoss {
                 .map(lag -> endIsKnown ? PossibleLoss.exactly(lag) : new PossibleLoss(lag, Optional.empty()));
     }
 
+    /** The most that a member had, and the primary lacked although no decision gave it up. */
+    private static Optional<Incident.Loss> beyondDecision(IncidentEvents events) {
+        var rpo = events.before().settings().rpoBytes();
+        return Stream.concat(events.rebuilds().keySet().stream(), events.quarantine().keySet().stream())
+                .flatMap(id ->
+                        discardedBy(id, events)
+                                .filter(DiscardedWal::beyondDecision)
+                                .map(wal -> Map.entry(id, wal))
+                                .stream())
+                .max(Comparator.comparing(entry -> entry.getValue().to()))
+                .map(entry -> {
+                    var wal = entry.getValue();
+                    var isKept = Optional.ofNullable(events.rebuilds().get(entry.getKey()))
+                            .filter(rebuild -> rebuild.method() == Rebuild.Method.KEEP)
+                            .isPresent();
+                    var withinRpo = rpo == 0
+                            ? Optional.of(wal.commits().equals(Optional.of(0L)))
+                            : committedBytes(wal).map(bytes -> bytes <= rpo);
+                    return new Incident.Loss(
+                            Optional.empty(),
+                            Optional.empty(),
+                            committedBytes(wal),
+                            wal.commits(),
+                            withinRpo,
+                            "%s, which no decision gave up; %s %s"
+                                    .formatted(
+                                            wal.words(), entry.getKey(), isKept ? "still has it" : "has discarded it"));
+                });
+    }
+
+    /** Earlier releases recorded only the quarantine, when the member rejoined. */
+    private static Optional<DiscardedWal> discardedBy(InstanceId id, IncidentEvents events) {
+        return Optional.ofNullable(events.rebuilds().get(id))
+                .flatMap(Rebuild::wal)
+                .or(() -> Optional.ofNullable(events.quarantine().get(id))
+                        .flatMap(wal -> wal.contents()
+                                .map(found -> new DiscardedWal(
+                                        wal.timeline(),
+                                        found.from(),
+                                        found.to(),
+                                        Optional.of(found.commits()),
+                                        found.last().map(QuarantinedWal.Commit::lsn),
+                                        wal.timeline().equals(events.leader().timeline())
+                                                && events.reliedOn()
+                                                        .filter(required ->
+                                                                !found.from().isAtLeast(required)
+                                                                        && !WalPosition.maySplitRecord(required))
+                                                        .isPresent()))));
+    }
+
+    private static boolean isQuarantined(InstanceId id, IncidentEvents events) {
+        return events.quarantine().containsKey(id)
+                || Optional.ofNullable(events.rebuilds().get(id))
+                        .filter(rebuild -> rebuild.method() == Rebuild.Method.REWIND)
+                        .isPresent();
+    }
+
+    private static Optional<Long> committedBytes(DiscardedWal wal) {
+        return wal.commits()
+                .map(_ -> wal.lastCommit()
+                        .map(last -> last.bytesAheadOf(wal.from()))
+                        .orElse(0L));
+    }
+
     private static Incident.Loss measured(IncidentEvents events, PossibleLoss bound) {
         var rpo = events.before().settings().rpoBytes();
-        var found = Optional.ofNullable(events.quarantine().get(events.oldPrimary()))
-                .flatMap(QuarantinedWal::contents);
-        var committed = found.map(wal ->
-                wal.last().map(last -> last.lsn().bytesAheadOf(wal.from())).orElse(0L));
-        var commits = found.map(QuarantinedWal.Contents::commits);
+        var found = discardedBy(events.oldPrimary(), events);
+        var committed = found.flatMap(IncidentLoss::committedBytes);
+        var commits = found.flatMap(DiscardedWal::commits);
         var unacknowledged = events.before().isQuorum() && bound.equals(PossibleLoss.NONE);
         var withinRpo = committed
                 .filter(_ -> !unacknowledged)
@@ -98,7 +170,8 @@ final class IncidentLoss {
                 .or(() -> verdict(bound, rpo));
         var text = EventSentences.words(bound);
         if (commits.isPresent()) {
-            text = words(commits.get(), committed.orElseThrow(), unacknowledged);
+            text = words(
+                    commits.get(), committed.orElseThrow(), unacknowledged, isQuarantined(events.oldPrimary(), events));
         }
         return new Incident.Loss(
                 Optional.of(bound.knownBytes()), bound.atMostBytes(), committed, commits, withinRpo, text);
@@ -112,14 +185,19 @@ final class IncidentLoss {
         return Optional.of(true).filter(_ -> bound.equals(PossibleLoss.exactly(bound.knownBytes())));
     }
 
-    private static String words(long commits, long bytes, boolean unacknowledged) {
+    private static String words(long commits, long bytes, boolean unacknowledged, boolean quarantined) {
         if (commits == 0) {
             return "none: the discarded WAL has no committed transaction";
         }
         var transactions = commits == 1 ? "1 transaction" : commits + " transactions";
         return unacknowledged
-                ? "no acknowledged commit; %s still waited for a standby and went to quarantine".formatted(transactions)
-                : "%s committed in %s of WAL, kept in quarantine".formatted(transactions, Amounts.bytes(bytes));
+                ? "no acknowledged commit; %s still waited for a standby and %s"
+                        .formatted(transactions, quarantined ? "went to quarantine" : "went with a clone")
+                : "%s committed in %s of WAL, %s"
+                        .formatted(
+                                transactions,
+                                Amounts.bytes(bytes),
+                                quarantined ? "kept in quarantine" : "discarded by a clone");
     }
 
     private static Incident.Loss none(String text) {

@@ -48,6 +48,7 @@ final class Metrics implements AutoCloseable {
     private final MultiGauge epochs;
     private final MultiGauge outages;
     private final RiskMetrics risks = new RiskMetrics(registry);
+    private final StorageMetrics storage = new StorageMetrics(registry);
     private volatile int clusters;
 
     Metrics(ClusterGateway gateway, EventLog log, ExecutorService blocking) {
@@ -121,6 +122,7 @@ final class Metrics implements AutoCloseable {
         epochs.register(epochRows, true);
         outages.register(outageRows, true);
         risks.show(views);
+        storage.show(views);
         return registry.scrape(EXPOSITION);
     }
 

@@ -26,6 +26,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -65,6 +67,10 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,6 +112,8 @@ public final class EventSentences {
                 "bootstrap completed: %s is the leader, epoch %s, timeline %s, system identifier %s"
                         .formatted(e.leader(), e.epoch(), e.timeline(), e.system());
             case InstanceJoined e -> "%s joined on timeline %s: %s".formatted(e.instance(), e.timeline(), e.how());
+            case InstanceRebuildStarted e -> rebuild(e.instance(), e.rebuild());
+            case InstanceRebuildRefused e -> rebuild(e.instance(), e.rebuild());
             case InstanceHealthChanged e ->
                 e.ailment()
                         .map(what -> "%s is unhealthy: %s".formatted(e.instance(), what))
@@ -244,6 +252,7 @@ public final class EventSentences {
             case InstanceJoined e -> List.of();
             case InstanceLost e -> List.of();
             case InstanceHealthChanged e -> List.of();
+            case InstanceRebuildStarted _, InstanceRebuildRefused _ -> List.of();
             case LeaderRecovered e -> List.of();
             case FailoverCompleted e -> List.of();
             case LeaderPromoted e -> List.of();
@@ -371,5 +380,25 @@ public final class EventSentences {
 
     private static String listed(List<?> names) {
         return names.stream().map(Object::toString).collect(Collectors.joining(", "));
+    }
+
+    private static String rebuild(InstanceId instance, Rebuild rebuild) {
+        var discarded = rebuild.wal()
+                        .map(DiscardedWal::words)
+                        .orElse(rebuild.unreadable().isPresent() ? "no readable WAL" : "no WAL")
+                + rebuild.unreadable().map("; %s"::formatted).orElse("");
+        return switch (rebuild.method()) {
+            case REWIND ->
+                "rewinding %s to %s (%s): discards %s"
+                        .formatted(instance, rebuild.source(), rebuild.reason(), discarded);
+            case CLONE ->
+                "cloning %s from %s (%s): discards %s"
+                        .formatted(instance, rebuild.source(), rebuild.reason(), discarded);
+            case KEEP ->
+                instance + " "
+                        + rebuild.wal()
+                                .map(wal -> StorageReport.whyKept(instance, wal))
+                                .orElse("keeps its data");
+        };
     }
 }

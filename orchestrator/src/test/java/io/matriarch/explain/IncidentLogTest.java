@@ -9,6 +9,13 @@ import io.matriarch.protocol.cluster.LogPosition;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.testing.Failures;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -134,6 +141,46 @@ class IncidentLogTest {
                 .containsExactly(tuple("checkpoint", false), tuple("stop", true), tuple("promote", true));
         var sla = Failures.log(Failures.journal(scene)).sla(START, Instant.MAX, START.plusSeconds(100));
         assertThat(List.of(sla.plannedSeconds(), sla.unplannedSeconds())).containsExactly(0.3, 0.0);
+    }
+
+    private static Rebuild discarding(Rebuild.Method method, boolean beyondDecision) {
+        var wal = new DiscardedWal(
+                new Timeline(1),
+                Lsn.parse("0/3008000"),
+                Lsn.parse("0/3300000"),
+                Optional.of(7L),
+                Optional.of(Lsn.parse("0/3208000")),
+                beyondDecision);
+        return new Rebuild(
+                method.name(), method, new Epoch(2), "pg-test-2", "diverged", Optional.of(wal), Optional.empty());
+    }
+
+    @Test
+    void aCloneWithoutQuarantineSettlesTheLoss() {
+        var scene = Failures.failover();
+        scene.happened(
+                new InstanceRebuildStarted(Scene.instance(1), discarding(Rebuild.Method.CLONE, false), scene.now()));
+
+        assertThat(incident(scene).loss().text())
+                .startsWith("7 transactions committed")
+                .endsWith("discarded by a clone");
+        assertThat(incident(scene).loss().committedBytes()).contains(2L << 20);
+    }
+
+    @Test
+    void walThatAMemberKeepsIsLostToThePrimary() {
+        var scene = Failures.failover();
+        scene.happened(
+                new InstanceRebuildRefused(Scene.instance(3), discarding(Rebuild.Method.KEEP, true), scene.now()));
+        assertThat(incident(scene).loss().text()).contains("7 committed transactions", "pg-test-3 still has it");
+        assertThat(Failures.log(Failures.journal(scene))
+                        .sla(START, Instant.MAX, START.plusSeconds(100))
+                        .rpoBreaches())
+                .isEqualTo(1);
+
+        scene.happened(
+                new InstanceRebuildStarted(Scene.instance(3), discarding(Rebuild.Method.CLONE, true), scene.now()));
+        assertThat(incident(scene).loss().text()).contains("pg-test-3 has discarded it");
     }
 
     @Test

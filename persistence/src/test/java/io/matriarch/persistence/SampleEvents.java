@@ -31,6 +31,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -82,6 +84,8 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -139,6 +143,8 @@ public final class SampleEvents {
                 new InstanceJoined(TWO, new Timeline(1), "streams from pg-test-1 and has caught up", at(6)),
                 new InstanceLost(TWO, "it streams no more", at(7)),
                 new InstanceHealthChanged(TWO, Optional.of("replay stands still"), at(8)),
+                new InstanceRebuildRefused(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.KEEP), at(8)),
+                new InstanceRebuildStarted(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.CLONE), at(8)),
                 new ClusterReconfigured(ClusterSettings.defaults(), at(8)),
                 new ClusterPaused(at(9)),
                 new CommandRefused("switchover", "paused", "pg-test is paused", at(10)),
@@ -470,5 +476,23 @@ public final class SampleEvents {
                 new PhaseDuration(Phase.DETECT, Duration.ofMillis(250)),
                 new PhaseDuration(Phase.FENCE, Duration.ofMillis(10_000)),
                 new PhaseDuration(Phase.PROMOTE, Duration.ofNanos(57_123_456)));
+    }
+
+    private static Rebuild rebuild(Rebuild.Method method) {
+        var wal = new DiscardedWal(
+                new Timeline(1),
+                Lsn.parse("0/3000100"),
+                Lsn.parse("0/3000900"),
+                Optional.of(2L),
+                Optional.of(Lsn.parse("0/3000800")),
+                true);
+        return new Rebuild(
+                "1f",
+                method,
+                new Epoch(2),
+                "pg-test-1",
+                "its timeline has diverged",
+                Optional.of(wal),
+                Optional.of("WAL is unreadable"));
     }
 }

@@ -74,11 +74,14 @@ final class Comparison {
     Fit with(Upstream leader) {
         try (var history = historyOf(leader)) {
             var report = look.get();
-            var ours = ownPast(report);
             var theirs = history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
                 return new Fit.Unknown(leader.instance() + ": " + theirs.problem());
             }
+            if (report.isEmpty() && wal.isStopped()) {
+                return whenStopped(leader, past, history);
+            }
+            var ours = report.flatMap(this::ownPast);
             if (ours.isEmpty()) {
                 return whenEndIsUnknown(leader, past, history);
             }
@@ -86,8 +89,7 @@ final class Comparison {
             if (!(fit instanceof Fit.CanStream)) {
                 return fit;
             }
-            var gap = report.isPresent() ? Optional.<Lsn>empty() : wal.gap();
-            var kept = ifWalIsKept(gap.orElse(ours.get().end()), leader, past, history);
+            var kept = ifWalIsKept(ours.get().end(), leader, past, history);
             return kept instanceof Fit.CanStream
                             && report.filter(PostgresReport::replayIsBlocked).isPresent()
                             && waitsForUs(leader, history)
@@ -98,7 +100,33 @@ final class Comparison {
         }
     }
 
-    private Optional<Fitness.Past> ownPast(Optional<PostgresReport> report) {
+    /** A standby fetches unreadable WAL again by streaming. Anything else with such WAL is cloned: pg_rewind would miss the changes in it. */
+    private Fit whenStopped(Upstream leader, Fitness.Past theirs, LeaderHistory history) throws IOException {
+        WalSurvey survey;
+        Fitness.Past ours;
+        try {
+            survey = wal.survey();
+            ours = new Fitness.Past(survey.control().system(), wal.history(), survey.end());
+        } catch (IOException e) {
+            LOG.warn("cannot read the timeline history and WAL of the data directory: {}", e.getMessage());
+            return new Fit.Untold();
+        }
+        var fit = unlessForked(Fitness.of(ours, theirs), ours, theirs, history);
+        if (survey.damage().isEmpty()) {
+            return fit instanceof Fit.CanStream
+                    ? ifWalIsKept(wal.gap().orElse(ours.end()), leader, theirs, history)
+                    : fit;
+        }
+        LOG.warn("{}", survey.damage().get());
+        if (fit instanceof Fit.CanStream) {
+            return survey.wasStandby()
+                    ? ifWalIsKept(survey.run().end(), leader, theirs, history)
+                    : new Fit.OtherFork(survey.run().end(), ours.end());
+        }
+        return fit instanceof Fit.Diverged(var fork, var end) ? new Fit.OtherFork(fork, end) : fit;
+    }
+
+    private Optional<Fitness.Past> ownPast(PostgresReport report) {
         try {
             return wal.past(report);
         } catch (IOException e) {
@@ -130,7 +158,7 @@ final class Comparison {
     }
 
     /** Compares the WAL itself, as far as both still have it. */
-    private Fit unlessForked(Fit fit, Fitness.Past ours, Fitness.Past theirs, LeaderHistory leader) throws IOException {
+    Fit unlessForked(Fit fit, Fitness.Past ours, Fitness.Past theirs, LeaderHistory leader) throws IOException {
         var same = Fitness.sameUpTo(fit, ours);
         var piece = same.isEmpty()
                 ? Optional.<WalPiece>empty()
@@ -139,9 +167,13 @@ final class Comparison {
             return fit;
         }
         var answer = leader.sameStretch(piece.get(), theirs.history().current());
+        if (answer instanceof Sql.Answer.TimedOut || answer instanceof Sql.Answer.Unreachable) {
+            return new Fit.Unknown(answer.problem());
+        }
         return answer instanceof Sql.Answer.Value<ByteBuffer>(var bytes)
                         && bytes.hasRemaining()
                         && !bytes.equals(piece.get().bytes())
+                        && !wal.isDamagedBefore(same.orElseThrow())
                 ? Fitness.forked(ours, theirs)
                 : fit;
     }

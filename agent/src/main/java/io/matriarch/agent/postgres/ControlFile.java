@@ -99,6 +99,11 @@ record ControlFile(
         return state.equals("shut down");
     }
 
+    /** Then its data files have no change from after {@link #recoveryEnd}. */
+    boolean wasStandby() {
+        return state.equals("in archive recovery") || state.equals("shut down in recovery");
+    }
+
     boolean isCleanlyShutDown() {
         return state.equals("shut down") || state.equals("shut down in recovery");
     }

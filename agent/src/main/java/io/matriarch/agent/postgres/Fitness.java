@@ -84,6 +84,16 @@ public final class Fitness {
         return new Fit.OtherFork(common == 0 ? Lsn.ZERO : mine.get(common - 1).begin(), ours.end());
     }
 
+    /** Up to where two servers have the same WAL by their histories. */
+    public static Lsn commonEnd(Past ours, Past theirs) {
+        var mine = stretches(ours.history(), ours.end());
+        var others = stretches(theirs.history(), theirs.end());
+        var common = ours.system().equals(theirs.system()) ? common(mine, others) : 0;
+        return common == 0
+                ? Lsn.ZERO
+                : mine.get(common - 1).end().min(others.get(common - 1).end()).min(ours.end());
+    }
+
     private static int common(List<Stretch> mine, List<Stretch> theirs) {
         var common = 0;
         while (common < mine.size()

@@ -131,6 +131,11 @@ final class Installation {
         configure(settings, role, waitsFor, isDelayed());
     }
 
+    /** Until it next begins to stream. */
+    void endDelay(ServerSettings settings) throws IOException {
+        configure(settings, configuredRole(), waitsFor(), false);
+    }
+
     /** A standby streams: from now on it applies WAL as late as it is declared to. */
     void beginDelay(ServerSettings settings) throws IOException {
         if (settings.delay().isPresent() && isStandby() && !isDelayed()) {

@@ -223,7 +223,11 @@ final class LeaderHistory implements AutoCloseable {
 
     /** A part of a file in its pg_wal; empty when the file is gone or the leader does not answer. */
     Optional<byte[]> read(String walFile, long offset, int bytes) {
-        return sql.ask(READ, connection -> {
+        return read(walFile, offset, bytes, READ);
+    }
+
+    Optional<byte[]> read(String walFile, long offset, int bytes, Duration timeout) {
+        return sql.ask(timeout, connection -> {
                     try (var statement =
                             connection.prepareStatement("SELECT pg_catalog.pg_read_binary_file(?, ?, ?, true)")) {
                         statement.setString(1, "pg_wal/" + walFile);

@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
@@ -71,6 +72,7 @@ public final class LocalPostgres implements PostgresServer {
     private final ServerLog log;
     private final UserSlots slots;
     private final UpgradeSteps upgrade;
+    private final WalStorage storage;
     private final DeclaredParameters parameters;
     private final PendingParameters pending = new PendingParameters();
     private final InstalledVersion installed;
@@ -125,7 +127,8 @@ public final class LocalPostgres implements PostgresServer {
         slots = new UserSlots(home, files, installation, ticker);
         postmaster = new Postmaster(account, home.data(), installation.log(), processes, waiting);
 
-        wal = new OwnWal(home.data(), inspection, postmaster, waiting);
+        wal = new OwnWal(
+                home.data(), new WalMark(home.directory().resolve("wal-position")), inspection, postmaster, waiting);
         histories = new HistoryFiles(home.data(), files);
         comparison = new Comparison(
                 home,
@@ -143,6 +146,17 @@ public final class LocalPostgres implements PostgresServer {
         provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
         upgrade = new LocalUpgrade(home, account, waiting, this::wasReplaced);
+        var replay = new ReplayWait(working, installation, postmaster, processes, waiting);
+        storage = new LocalWalStorage(
+                home,
+                files,
+                inspection,
+                wal,
+                comparison,
+                log,
+                new RecoveryProgress(postmaster, processes, waiting),
+                target -> replay.until(target, this.settings),
+                waiting);
         observing = new Sql(() -> superuser(), ticker);
         Thread.startVirtualThread(() -> {
             Signal.prepare();
@@ -181,6 +195,11 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public UpgradeSteps upgrade() {
         return upgrade;
+    }
+
+    @Override
+    public WalStorage storage() {
+        return storage;
     }
 
     private void wasReplaced() throws IOException {
@@ -236,6 +255,7 @@ public final class LocalPostgres implements PostgresServer {
             installation.forgetSocketLock(settings);
             installation.forgetUndoneAlterations();
             slots.beforeStart(role instanceof StartAs.Standby);
+            new WalFiles(home.data()).extendTruncated(inspection.control().segmentBytes());
             histories.dropUnusedPlaceholders();
             answered = false;
             endedOnPurpose = false;
@@ -459,10 +479,11 @@ public final class LocalPostgres implements PostgresServer {
             return Observation.leftovers(left);
         }
         var directory = inspect();
-        return onItsDisks(Observation.ended(
+        var ended = onItsDisks(Observation.ended(
                 directory,
                 endedOnPurpose,
                 directory instanceof DataDirectory.Present ? wal.end(patience) : Optional.empty()));
+        return directory instanceof DataDirectory.Present ? log.explainingExit(ended) : ended;
     }
 
     @Override

@@ -3,7 +3,10 @@ package io.matriarch.agent.postgres;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.WalPosition;
+import io.matriarch.runtime.Deadline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,22 +25,31 @@ final class OwnWal {
     /** A scan advances all the time and comes to an end; a comparison with a leader holds nothing else up. */
     private static final Duration WHOLE_SCAN = Duration.ofDays(1);
 
+    /** Long enough for the steps before one rewind to share a reading. */
+    private static final Duration SURVEY_HOLDS = Duration.ofSeconds(2);
+
+    private static final long NEAR_BYTES = 64 << 10;
     private static final Duration REHEARSAL = Duration.ofMillis(200);
 
     private final Path data;
     private final DataInspection inspection;
     private final WalFiles files;
+    private final WalMark mark;
     private final Postmaster postmaster;
     private final Waiting waiting;
     private volatile Lsn lastSeen = Lsn.ZERO;
     private final SettledEnd settled = new SettledEnd();
     private volatile @Nullable Unstreamed unstreamed;
+    private volatile @Nullable Surveyed surveyed;
+
+    private record Surveyed(long growths, Deadline expiry, WalSurvey survey) {}
 
     /** Where the WAL on disk ended when the server started. */
     private record Unstreamed(long growths, Lsn end) {}
 
-    OwnWal(Path data, DataInspection inspection, Postmaster postmaster, Waiting waiting) {
+    OwnWal(Path data, WalMark mark, DataInspection inspection, Postmaster postmaster, Waiting waiting) {
         this.data = data;
+        this.mark = mark;
         this.inspection = inspection;
         this.files = new WalFiles(data);
         this.postmaster = postmaster;
@@ -56,6 +68,31 @@ final class OwnWal {
     /** Remembers a position, so that the end is found from there. */
     void saw(PostgresReport report) {
         report.position().ifPresent(this::saw);
+        if (!isBehindMark(report)) {
+            report.system().ifPresent(system -> positionIn(report).ifPresent(position -> mark.set(system, position)));
+        }
+    }
+
+    private static Optional<WalPosition> positionIn(PostgresReport report) {
+        return report.timeline().flatMap(timeline -> report.position().map(lsn -> new WalPosition(timeline, lsn)));
+    }
+
+    /** Whether a standby reports less than it had before a restart, and has not caught up with its upstream since. */
+    private boolean isBehindMark(PostgresReport report) {
+        var caughtUp =
+                report.upstream().filter(PostgresReport.Upstream::streaming).isPresent()
+                        && report.replay()
+                                .flatMap(PostgresReport.Replay::upstreamEnd)
+                                .filter(end -> report.replayed().equals(Optional.of(end)))
+                                .isPresent();
+        return !report.isWritable()
+                && !caughtUp
+                && report.system()
+                        .flatMap(mark::of)
+                        .filter(had -> positionIn(report)
+                                .filter(has -> has.isBehind(had))
+                                .isPresent())
+                        .isPresent();
     }
 
     void saw(Lsn position) {
@@ -64,16 +101,17 @@ final class OwnWal {
 
     /**
      * With the position that a running standby has and does not know itself, since it has not streamed since it started: how far the WAL on
-     * its disk goes. Empty when that is not found in time.
+     * its disk goes. Empty when that is not found in time, or the end of its WAL is lost.
      */
     PostgresReport complete(PostgresReport report, Duration patience) {
-        if (report.position().isPresent() || report.replayed().isEmpty()) {
+        if ((report.position().isPresent() && !isBehindMark(report))
+                || report.replayed().isEmpty()) {
             return report;
         }
         var replayed = report.replayed().get();
         return unstreamed(replayed, patience)
                 .map(end -> report.at(end.max(replayed)))
-                .orElse(report);
+                .orElseGet(report::withoutPosition);
     }
 
     private Optional<Lsn> unstreamed(Lsn replayed, Duration patience) {
@@ -83,7 +121,9 @@ final class OwnWal {
             return Optional.of(known.end());
         }
         try {
-            var end = scan(inspection.control(), replayed.max(lastSeen), patience);
+            var control = inspection.control();
+            var end = lastRecord(control, replayed.max(lastSeen), patience)
+                    .filter(found -> lost(control, found).isEmpty());
             end.ifPresent(found -> unstreamed = new Unstreamed(growths, found));
             return end;
         } catch (IOException e) {
@@ -98,17 +138,83 @@ final class OwnWal {
     }
 
     /** Other WAL is there now. */
-    void wasReplaced() {
+    void wasReplaced() throws IOException {
         settled.grow();
         lastSeen = Lsn.ZERO;
+        mark.forget();
     }
 
     Optional<Lsn> end() {
         return end(LONGEST_SCAN);
     }
 
-    /** The end of the last whole record on disk; looked for once, as long as the server does not run. */
+    /** The end of all WAL that it has written or received; empty if that part is no longer there. */
     Optional<Lsn> end(Duration patience) {
+        try {
+            var control = inspection.control();
+            return endOnDisk(patience).filter(end -> lost(control, end).isEmpty());
+        } catch (IOException e) {
+            LOG.warn("cannot determine the end of WAL: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** The position that it has reported before, if WAL that ends at {@code end} falls short of it. */
+    Optional<WalPosition> lost(ControlFile control, Lsn end) {
+        return mark.of(control.system()).filter(had -> {
+            try {
+                var has = new WalPosition(WalFiles.newestOnDisk(data, control.timeline()), end);
+                return has.isBehind(had)
+                        && !(has.timeline().equals(had.timeline())
+                                && files.read(control, end, had.lsn()).covers(had.lsn()));
+            } catch (IOException unreadable) {
+                return true;
+            }
+        });
+    }
+
+    /** Looks near the last known position, and so finds the end also beyond unreadable records. */
+    private Optional<Lsn> lastRecord(ControlFile control, Lsn seen, Duration patience) throws IOException {
+        var timeline = WalFiles.newestOnDisk(data, control.timeline());
+        var had = mark.of(control.system())
+                .filter(known -> known.timeline().equals(timeline))
+                .map(WalPosition::lsn)
+                .orElse(Lsn.ZERO);
+        var end = scan(control, seen.max(had), patience);
+        if (end.orElse(Lsn.ZERO).isAtLeast(had)) {
+            return end;
+        }
+        var lastPage = new Lsn((had.value() - 1) / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES);
+        return files.endAfter(lastPage, timeline, control, waiting.deadline(patience))
+                .or(() -> end);
+    }
+
+    /** Reads all WAL that the next recovery needs. */
+    WalSurvey survey() throws IOException {
+        var control = inspection.control();
+        var growths = settled.growths();
+        var known = surveyed;
+        if (known != null
+                && known.growths() == growths
+                && !known.expiry().hasPassed()
+                && known.survey().control().equals(control)) {
+            return known.survey();
+        }
+        var survey = survey(control);
+        surveyed = isStopped() ? new Surveyed(growths, waiting.deadline(SURVEY_HOLDS), survey) : null;
+        return survey;
+    }
+
+    private WalSurvey survey(ControlFile control) throws IOException {
+        var start = WalFiles.recoveryStart(data, control);
+        var run = files.read(control, start, new Lsn(Long.MAX_VALUE));
+        var last = endOnDisk(WHOLE_SCAN).orElse(run.end()).max(run.end());
+        return new WalSurvey(
+                control, Files.exists(data.resolve("backup_label")), start, run, last, lost(control, last));
+    }
+
+    /** The end of the last whole record on disk; looked for once, as long as the server does not run. */
+    Optional<Lsn> endOnDisk(Duration patience) {
         var known = settled.known();
         if (known.isPresent()) {
             return known;
@@ -117,7 +223,7 @@ final class OwnWal {
         try {
             var control = inspection.control();
             var shutDown = ShutdownRecord.end(data, control);
-            var end = shutDown.isPresent() ? shutDown : scan(control, lastSeen, patience);
+            var end = shutDown.isPresent() ? shutDown : lastRecord(control, lastSeen, patience);
             if (postmaster.running().isEmpty()) {
                 settled.settle(end, growths);
             }
@@ -132,6 +238,24 @@ final class OwnWal {
         return WalFiles.historyOnDisk(data, inspection.control().timeline());
     }
 
+    boolean isStopped() {
+        return postmaster.running().isEmpty();
+    }
+
+    /** Whether a record shortly before {@code end} is unreadable, so that these bytes prove nothing about a fork. */
+    boolean isDamagedBefore(Lsn end) throws IOException {
+        var control = inspection.control();
+        var segment = (end.value() - 1) / control.segmentBytes();
+        var start = new Lsn(Math.max(segment * control.segmentBytes(), end.value() - NEAR_BYTES));
+        try (var pages = new WalPages(data.resolve("pg_wal"), history(), control)) {
+            return pages.at(end.value() - 1).isEmpty()
+                    || new WalRecords(pages)
+                            .endAfter(start, waiting.deadline(LONGEST_SCAN))
+                            .filter(last -> !last.isAtLeast(end))
+                            .isPresent();
+        }
+    }
+
     /** The last bytes before a position; empty when they are not there any more. */
     Optional<WalPiece> pieceBefore(Lsn end, Timeline newest) throws IOException {
         var control = inspection.control();
@@ -141,9 +265,9 @@ final class OwnWal {
     /**
      * What we have, in whole records: what a standby received may end within one, and that part counts for nothing.
      *
-     * @param running what it reports when it runs
+     * @param running what the server reports
      */
-    Optional<Fitness.Past> past(Optional<PostgresReport> running) throws IOException {
+    Optional<Fitness.Past> past(PostgresReport running) throws IOException {
         var control = inspection.control();
         var history = history();
         return wholeRecords(control, running).map(end -> new Fitness.Past(control.system(), history, end));
@@ -174,14 +298,14 @@ final class OwnWal {
                 .findFirst();
     }
 
-    private Optional<Lsn> wholeRecords(ControlFile control, Optional<PostgresReport> running) {
-        if (running.isEmpty()) {
-            return postmaster.running().isEmpty() ? end(WHOLE_SCAN) : Optional.empty();
-        }
-        var report = running.get();
+    private Optional<Lsn> wholeRecords(ControlFile control, PostgresReport report) {
         return report.isWritable() || report.replayed().equals(report.position())
                 ? report.position()
-                : report.position().or(report::replayed).flatMap(near -> scan(control, near, WHOLE_SCAN));
+                : report.position()
+                        .or(report::replayed)
+                        .map(near -> scan(control, near, WHOLE_SCAN)
+                                .orElse(Lsn.ZERO)
+                                .max(report.replayed().orElse(Lsn.ZERO)));
     }
 
     private Optional<Lsn> scan(ControlFile control, Lsn seen, Duration patience) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -351,6 +352,11 @@ public interface PostgresServer extends AutoCloseable {
                 this(false);
             }
         }
+    }
+
+    /** Checks and repairs of its WAL. */
+    default WalStorage storage() {
+        return WalStorage.UNCHECKED;
     }
 
     /** The steps of a major upgrade. */

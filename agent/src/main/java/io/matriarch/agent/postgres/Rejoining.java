@@ -81,7 +81,9 @@ final class Rejoining {
             case Fit.Diverged diverged -> rewind(diverged, leader, settings, programs);
             case Fit.OtherFork fork -> {
                 var kept = keepTail(fork.forkedAt(), wal.history().current(), false);
-                yield kept instanceof Outcome.Done ? new Outcome.Failed(notRewindable(fork, leader)) : kept;
+                yield kept instanceof Outcome.Done
+                        ? new Outcome.Failed(wal.survey().damage().orElseGet(() -> notRewindable(fork, leader)))
+                        : kept;
             }
         };
     }

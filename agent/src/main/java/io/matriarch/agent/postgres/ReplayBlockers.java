@@ -49,13 +49,17 @@ record ReplayBlockers(Sql sql, Waiting waiting) {
      * @param reason what waits for the replay, for the log
      */
     void clear(String reason) {
-        if (isTrue(connection -> hasRow(connection, RESUME))) {
-            LOG.warn("resumed the paused WAL replay: {}", reason);
-        }
+        resume(reason);
         waiting.until(waiting.deadline(FOLLOW_UP), BETWEEN_ROUNDS, () -> {
             terminate(reason);
             return isTrue(connection -> hasRow(connection, HAS_APPLIED_ALL));
         });
+    }
+
+    void resume(String reason) {
+        if (isTrue(connection -> hasRow(connection, RESUME))) {
+            LOG.warn("resumed the paused WAL replay: {}", reason);
+        }
     }
 
     /** Terminates the sessions that block the replay now, if any does. */

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,7 +28,18 @@ public final class ServerLog {
 
     /** Others concern single clients. */
     private static final Pattern OF_THE_SERVER = Pattern.compile(
-            "primary server|WAL|timeline|recovery(?! mode)|standby|checkpoint|could not (?:open|read|write|extend|fsync)");
+            "primary server|WAL|timeline|recovery(?! mode)|standby|checkpoint|invalid page|could not (?:open|read|write|extend|fsync|access)");
+
+    /** What recovery logs, at level LOG, of a record that it cannot read. */
+    private static final Pattern UNREADABLE_WAL = Pattern.compile(
+            "(?:invalid (?:record (?:length|offset)|magic number|info bits|resource manager ID|contrecord length)|incorrect resource manager data checksum"
+                    + "|record with incorrect prev-link|record length \\d+ at|unexpected (?:pageaddr|timeline ID)|out-of-sequence timeline ID|there is no contrecord flag"
+                    + "|could not read from (?:log|WAL) segment|WAL file is from different database system|waiting for WAL to become available)[^\"\n]{0,160}");
+
+    /** These do not end a server. */
+    private static final Pattern OF_THE_RECEIVER = Pattern.compile("primary server|WAL stream|walreceiver");
+
+    private static final String QUOTED = "FATAL: ";
 
     private final Path data;
     private final Path stderr;
@@ -63,8 +76,40 @@ public final class ServerLog {
         }
         return files().flatMap(file -> lastError(tail(file)).stream())
                 .findFirst()
+                .or(() -> report.state() == ServerState.STARTING ? lastWalError() : Optional.empty())
                 .map(report::quoting)
                 .orElse(report);
+    }
+
+    /** The report of a server that has exited, with the error that may have ended it. */
+    PostgresReport explainingExit(PostgresReport report) {
+        return files().flatMap(file ->
+                        lastError(tail(file), OF_THE_RECEIVER.asPredicate().negate()).stream())
+                .findFirst()
+                .map(report::quoting)
+                .orElse(report);
+    }
+
+    /** Whether the failure in a report is an error from PostgreSQL's log. */
+    public static boolean isQuoted(String failure) {
+        return failure.startsWith(QUOTED);
+    }
+
+    /** Whether the log of a failed start blames the data directory, rather than the configuration or the host. */
+    public static boolean showsFailedRecovery(String log) {
+        return log.contains("startup process (PID");
+    }
+
+    /** Why recovery last could not read a record. */
+    Optional<String> lastWalError() {
+        var errors = files().flatMap(file -> UNREADABLE_WAL.matcher(tail(file)).results())
+                .map(MatchResult::group)
+                .toList()
+                .reversed();
+        return errors.stream()
+                .filter(error -> !error.startsWith("waiting"))
+                .findFirst()
+                .or(() -> errors.stream().findFirst());
     }
 
     private Stream<Path> files() {
@@ -72,6 +117,10 @@ public final class ServerLog {
     }
 
     static Optional<String> lastError(String text) {
+        return lastError(text, _ -> true);
+    }
+
+    private static Optional<String> lastError(String text, Predicate<String> wanted) {
         return FATAL.matcher(text)
                 .results()
                 .map(found -> found.group(1) != null
@@ -80,9 +129,9 @@ public final class ServerLog {
                                 ? found.group(2).replace("\"\"", "\"")
                                 : found.group(3).replace("\\\"", "\""))
                 .map(message -> message.split("\n|\\\\n", 2)[0])
-                .filter(OF_THE_SERVER.asPredicate())
+                .filter(OF_THE_SERVER.asPredicate().and(wanted))
                 .reduce((_, later) -> later)
-                .map(message -> "FATAL: " + message.substring(0, Math.min(LONGEST, message.length())));
+                .map(message -> QUOTED + message.substring(0, Math.min(LONGEST, message.length())));
     }
 
     private String tail(Path file) {

@@ -4,9 +4,12 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -51,10 +54,30 @@ final class WalFiles {
         }
     }
 
-    private Optional<Lsn> endAfter(Lsn start, Timeline timeline, ControlFile control, Deadline deadline)
-            throws IOException {
+    Optional<Lsn> endAfter(Lsn start, Timeline timeline, ControlFile control, Deadline deadline) throws IOException {
         try (var pages = new WalPages(data.resolve("pg_wal"), timeline, control.segmentBytes())) {
             return new WalRecords(pages).endAfter(start, deadline);
+        }
+    }
+
+    /** The records from the one at {@code start} to {@code limit}, as far as recovery could read them. */
+    WalRecords.Run read(ControlFile control, Lsn start, Lsn limit) throws IOException {
+        try (var pages = new WalPages(data.resolve("pg_wal"), historyOnDisk(data, control.timeline()), control)) {
+            return new WalRecords(pages).from(start, limit);
+        }
+    }
+
+    /** Fills truncated segments up with zeros. A WAL receiver writes into such a file, and recovery then cannot read its last page. */
+    void extendTruncated(long segmentBytes) throws IOException {
+        var directory = data.resolve("pg_wal");
+        for (var name : segmentsIn(directory, segmentBytes).keySet()) {
+            if (directory.resolve(name).toFile().length() < segmentBytes) {
+                try (var file = FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE)) {
+                    file.write(ByteBuffer.allocate(1), segmentBytes - 1);
+                } catch (NoSuchFileException recycled) {
+                    // A restartpoint has removed it meanwhile.
+                }
+            }
         }
     }
 

@@ -1,13 +1,16 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +22,22 @@ final class WalPages implements AutoCloseable {
 
     private static final int MAGIC = 0;
     private static final int FLAGS = 2;
+    private static final int TIMELINE = 4;
     private static final int ADDRESS = 8;
     private static final int CONTINUED_BYTES = 16;
 
+    private static final int SYSTEM = 24;
+    private static final int SEGMENT_BYTES = 32;
+    private static final int BLOCK_BYTES = 36;
+    private static final int ALL_FLAGS = 0x000F;
+    private static final int LONG_HEADER = 0x0002;
     private static final int BEGINS_CONTINUED = 0x0001;
     /** What the page before began was given up: a crash had come between. */
     private static final int BEGINS_ANEW = 0x0008;
 
     private final Path directory;
-    private final Timeline timeline;
+    private final LongFunction<Timeline> timelines;
+    private final Optional<SystemIdentifier> system;
     private final long segmentBytes;
     private @Nullable FileChannel file;
     private long segment = -1;
@@ -35,8 +45,23 @@ final class WalPages implements AutoCloseable {
     private int magic;
 
     WalPages(Path directory, Timeline timeline, long segmentBytes) {
+        this(directory, _ -> timeline, Optional.empty(), segmentBytes);
+    }
+
+    /** The pages on the way to the current timeline of {@code history}, with all the checks that recovery makes of their headers. */
+    WalPages(Path directory, TimelineHistory history, ControlFile control) {
+        this(
+                directory,
+                segment -> history.timelineOfSegment(segment, control.segmentBytes()),
+                Optional.of(control.system()),
+                control.segmentBytes());
+    }
+
+    private WalPages(
+            Path directory, LongFunction<Timeline> timelines, Optional<SystemIdentifier> system, long segmentBytes) {
         this.directory = directory;
-        this.timeline = timeline;
+        this.timelines = timelines;
+        this.system = system;
         this.segmentBytes = segmentBytes;
     }
 
@@ -81,8 +106,23 @@ final class WalPages implements AutoCloseable {
         magic = magic == 0 ? bytes.getShort(MAGIC) : magic;
         return magic != 0 && bytes.getShort(MAGIC) == magic && bytes.getLong(ADDRESS) == start
                 ? Optional.of(new Page(start, WalEnd.headerBytes(start, segmentBytes), bytes))
-                        .filter(page -> page.continuedBytes() >= 0)
+                        .filter(page -> page.continuedBytes() >= 0 && (system.isEmpty() || hasValidHeader(page)))
                 : Optional.empty();
+    }
+
+    private boolean hasValidHeader(Page page) {
+        var bytes = page.bytes();
+        var flags = bytes.getShort(FLAGS);
+        var isFirst = page.position() % segmentBytes == 0;
+        return (flags & ~ALL_FLAGS) == 0
+                && ((flags & LONG_HEADER) != 0) == isFirst
+                && bytes.getInt(TIMELINE) > 0
+                && bytes.getInt(TIMELINE) <= timelines.apply(segment).value()
+                && (!isFirst
+                        || (bytes.getLong(SYSTEM)
+                                        == new BigInteger(system.orElseThrow().value()).longValue()
+                                && bytes.getInt(SEGMENT_BYTES) == segmentBytes
+                                && bytes.getInt(BLOCK_BYTES) == WalEnd.PAGE_BYTES));
     }
 
     private @Nullable FileChannel fileOf(long wanted) throws IOException {
@@ -90,9 +130,14 @@ final class WalPages implements AutoCloseable {
             close();
             segment = wanted;
             try {
-                file = FileChannel.open(directory.resolve(WalFiles.fileName(timeline, wanted, segmentBytes)));
+                file = FileChannel.open(
+                        directory.resolve(WalFiles.fileName(timelines.apply(wanted), wanted, segmentBytes)));
             } catch (NoSuchFileException end) {
                 return null;
+            }
+            // Recovery checks the first page of each file that it opens.
+            if (system.isPresent() && read(wanted * segmentBytes).isEmpty()) {
+                close();
             }
         }
         return file;

@@ -35,6 +35,9 @@ record WalPiece(String file, long offset, ByteBuffer bytes) {
         for (var timeline = newest.value(); timeline > 0; timeline--) {
             var name = Quarantine.segmentName(new Timeline(timeline), new Lsn(inSegment), segmentBytes);
             if (Files.exists(wal.resolve(name))) {
+                if (Files.size(wal.resolve(name)) < offset + length) {
+                    return Optional.empty();
+                }
                 try (var file = new RandomAccessFile(wal.resolve(name).toFile(), "r")) {
                     var bytes = new byte[length];
                     file.seek(offset);

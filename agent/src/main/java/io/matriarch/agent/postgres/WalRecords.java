@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.WalPosition;
 import io.matriarch.runtime.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -89,6 +90,66 @@ final class WalRecords {
         return end;
     }
 
+    /**
+     * An unbroken run of records.
+     *
+     * @param end of the last whole one
+     * @param split the last page boundary inside the record after it, as far as its pages are there; {@code end} if there is none
+     */
+    record Run(Lsn end, Lsn split) {
+        /** Whether every record that ends at or before {@code position} is whole. */
+        boolean covers(Lsn position) {
+            return end.isAtLeast(position) || (WalPosition.maySplitRecord(position) && split.isAtLeast(position));
+        }
+    }
+
+    /** Reads from the record at {@code start} until one ends at or after {@code limit}, or is unreadable. */
+    Run from(Lsn start, Lsn limit) throws IOException {
+        var end = start;
+        var position = start.value();
+        var previous = -1L;
+        while (!end.isAtLeast(limit)) {
+            var record = behindHeader(position);
+            switch (read(record, previous)) {
+                case Found.Whole(var behind) -> {
+                    previous = record;
+                    position = behind;
+                    end = new Lsn(behind);
+                }
+                case Found.GivenUp(var page) -> position = page;
+                case Found.Nothing() -> {
+                    return new Run(end, new Lsn(lastSplit(record, previous).orElse(position)));
+                }
+            }
+        }
+        return new Run(end, end);
+    }
+
+    private Optional<Long> lastSplit(long start, long previous) throws IOException {
+        var first = pages.at(start);
+        var offset = (int) (start % WalEnd.PAGE_BYTES);
+        var room = WalEnd.PAGE_BYTES - offset;
+        if (first.isEmpty()
+                || (room >= INFO && !mayFollow(first.get().bytes().getLong(offset + PREVIOUS), start, previous))) {
+            return Optional.empty();
+        }
+        var split = Optional.<Long>empty();
+        var left = first.get().bytes().getInt(offset) - room;
+        for (var boundary = start + room; left > 0; boundary += WalEnd.PAGE_BYTES) {
+            split = Optional.of(boundary);
+            var next = pages.at(boundary);
+            if (next.isEmpty() || next.get().continuedBytes() != left) {
+                break;
+            }
+            left -= WalEnd.PAGE_BYTES - next.get().headerBytes();
+        }
+        return split;
+    }
+
+    private static boolean mayFollow(long before, long start, long previous) {
+        return previous < 0 ? before < start : before == previous;
+    }
+
     /** The first record that begins on the page of {@code start}, or on a later one when that is all of a record before; -1 for none. */
     private long firstNear(long start) throws IOException {
         for (var page = pages.at(start);
@@ -148,9 +209,7 @@ final class WalRecords {
             offset = page.headerBytes();
         }
         sum.update(header.array(), 0, CHECKSUM);
-        var before = header.getLong(PREVIOUS);
-        var follows = previous < 0 ? before < start : before == previous;
-        if (!follows || (int) sum.getValue() != header.getInt(CHECKSUM)) {
+        if (!mayFollow(header.getLong(PREVIOUS), start, previous) || (int) sum.getValue() != header.getInt(CHECKSUM)) {
             return new Found.Nothing();
         }
         if (visitor != null && body != null) {
@@ -166,8 +225,7 @@ final class WalRecords {
 
     private long behind(long start, int length, ByteBuffer header) {
         var isSwitch = header.get(MANAGER) == 0 && (header.get(INFO) & KIND) == SWITCH;
-        return isSwitch
-                ? (start / pages.segmentBytes() + 1) * pages.segmentBytes()
-                : WalEnd.after(new Lsn(start), length, pages.segmentBytes()).value();
+        var end = WalEnd.after(new Lsn(start), length, pages.segmentBytes()).value();
+        return isSwitch ? Math.ceilDiv(end, pages.segmentBytes()) * pages.segmentBytes() : end;
     }
 }

@@ -24,6 +24,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -122,6 +124,7 @@ public final class EventTags {
             case InstanceJoined e -> MEMBERSHIP;
             case InstanceLost e -> MEMBERSHIP;
             case InstanceHealthChanged e -> MEMBERSHIP;
+            case InstanceRebuildStarted _, InstanceRebuildRefused _ -> MEMBERSHIP;
             case StandbySetChosen e -> MEMBERSHIP;
             case InstanceTaskStarted e -> TASK;
             case InstanceTaskCompleted e -> TASK;

@@ -26,6 +26,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -88,6 +90,8 @@ public final class EventManifests {
         name(InstanceJoined.class, "instance-joined", 1);
         name(InstanceLost.class, "instance-lost", 1);
         name(InstanceHealthChanged.class, "instance-health-changed", 1);
+        name(InstanceRebuildStarted.class, "instance-rebuild-started", 1);
+        name(InstanceRebuildRefused.class, "instance-rebuild-refused", 1);
         name(LeaderSuspected.class, "leader-suspected", 1);
         name(LeaderRecovered.class, "leader-recovered", 1);
         name(LeaderRestartOrdered.class, "leader-restart-ordered", 1);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.StorageReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param probe on a synchronous standby that receives nothing, whether the primary's host answers
  * @param awaitsFirstWrite on a primary, its epoch as long as no heartbeat write has been acknowledged in it
  * @param newerConfiguration added by the orchestrator, never by an agent: what it found on a host of this cluster when it connected
+ * @param storage damaged WAL, rewinds and clones; absent if there are none
  */
 public record AgentReport(
         long sequence,
@@ -46,7 +48,48 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveReport> archive,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostProbe> probe,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NewerConfiguration> newerConfiguration) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NewerConfiguration> newerConfiguration,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage) {
+
+    /** Without a report on its storage. */
+    public AgentReport(
+            long sequence,
+            InstanceId instance,
+            Epoch accepted,
+            PostgresReport postgres,
+            Optional<Epoch> heldEpoch,
+            Duration authority,
+            Optional<Activity> activity,
+            List<Outcome> outcomes,
+            Optional<String> obstacle,
+            Optional<Epoch> pledged,
+            Optional<Ailment> ailment,
+            List<String> troubles,
+            Optional<Appeal> appeal,
+            Optional<ArchiveReport> archive,
+            Optional<HostProbe> probe,
+            Optional<Epoch> awaitsFirstWrite,
+            Optional<NewerConfiguration> newerConfiguration) {
+        this(
+                sequence,
+                instance,
+                accepted,
+                postgres,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                probe,
+                awaitsFirstWrite,
+                newerConfiguration,
+                Optional.empty());
+    }
 
     /** Begins an entry of {@code troubles} that is no fault: {@code apply} shows it, {@code list} does not. */
     public static final String ADVICE = "advice: ";
@@ -160,7 +203,8 @@ public record AgentReport(
                 archive,
                 probe,
                 awaitsFirstWrite,
-                found);
+                found,
+                storage);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -310,6 +354,7 @@ public record AgentReport(
                 && probe.equals(other.probe)
                 && awaitsFirstWrite.equals(other.awaitsFirstWrite)
                 && newerConfiguration.equals(other.newerConfiguration)
+                && storage.equals(other.storage)
                 && postgres.saysTheSameAs(other.postgres);
     }
 

@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
@@ -35,11 +36,12 @@ public sealed interface Assignment {
      *
      * @param mayInitialize whether initdb is allowed when there is no data directory: at bootstrap only
      * @param system the cluster's system identifier, once known; another data directory is refused
-     * @param notBefore the WAL that has to be there before the key is taken: the end of the old leader's at a switchover
+     * @param notBefore the position on which the decision relied; replay has to reach it before the promotion
      * @param quorum whose acknowledgements each write needs; absent in durability mode async
      * @param restored the restore whose data it has to lead with: that takes the place of what is there first
      * @param upstream whom to follow as the leader of a standby cluster: then hold the key, and accept no writes at all
      * @param timeline the least timeline number that a promotion may take; absent where any will do
+     * @param history what it had as primary before; an older copy of the data directory is not started
      */
     record Lead(
             Epoch epoch,
@@ -49,8 +51,22 @@ public sealed interface Assignment {
             Optional<Quorum> quorum,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<OperationId> restored,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history)
             implements Assignment {
+
+        /** Without a recorded history. */
+        public Lead(
+                Epoch epoch,
+                boolean mayInitialize,
+                Optional<SystemIdentifier> system,
+                Optional<Lsn> notBefore,
+                Optional<Quorum> quorum,
+                Optional<OperationId> restored,
+                Optional<UpstreamSpec> upstream,
+                Optional<Timeline> timeline) {
+            this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, Optional.empty());
+        }
 
         /** One whose promotion takes the next timeline number that its server knows to be free. */
         public Lead(
@@ -81,7 +97,12 @@ public sealed interface Assignment {
 
         /** The same with data that was restored. */
         public Lead with(Optional<OperationId> restore) {
-            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restore, upstream, timeline);
+            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restore, upstream, timeline, history);
+        }
+
+        /** The same for a primary whose promotion is in the journal. */
+        public Lead continuing(Optional<RecordedHistory> recorded) {
+            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, recorded);
         }
     }
 
@@ -117,6 +138,7 @@ public sealed interface Assignment {
      * @param unlessBack whether the last leader is replaced because it was thought lost: then it is heard first, should it accept writes again.
      *     Whoever was chosen would lack them
      * @param counted whether the leader has counted acknowledgements earlier in this epoch; said by nobody, the agent keeps it in mind
+     * @param history what no rewind or clone may discard; absent where anything may be, as after a restore
      */
     record Follow(
             Epoch epoch,
@@ -131,8 +153,41 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handover,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unlessBack,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> counted)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> counted,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history)
             implements Assignment {
+
+        /** Without a recorded history. */
+        public Follow(
+                Epoch epoch,
+                InstanceId leader,
+                NodeAddress leaderAddress,
+                int leaderPort,
+                boolean leaderReady,
+                Optional<SystemIdentifier> system,
+                boolean quorum,
+                Optional<Relay> relay,
+                Optional<Relay> source,
+                Optional<SharedWal> shared,
+                Optional<Boolean> handover,
+                Optional<Boolean> unlessBack,
+                Optional<Boolean> counted) {
+            this(
+                    epoch,
+                    leader,
+                    leaderAddress,
+                    leaderPort,
+                    leaderReady,
+                    system,
+                    quorum,
+                    relay,
+                    source,
+                    shared,
+                    handover,
+                    unlessBack,
+                    counted,
+                    Optional.empty());
+        }
 
         /** Follow a leader that waits for nobody. */
         public Follow(
@@ -234,7 +289,27 @@ public sealed interface Assignment {
                     wal,
                     gentle,
                     late,
-                    named);
+                    named,
+                    history);
+        }
+
+        /** The same with the WAL that no rewind or clone may discard. */
+        public Follow keeping(Optional<RecordedHistory> recorded) {
+            return new Follow(
+                    epoch,
+                    leader,
+                    leaderAddress,
+                    leaderPort,
+                    leaderReady,
+                    system,
+                    quorum,
+                    relay,
+                    source,
+                    shared,
+                    handover,
+                    unlessBack,
+                    counted,
+                    recorded);
         }
     }
 

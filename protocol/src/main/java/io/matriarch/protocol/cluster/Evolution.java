@@ -24,6 +24,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -95,6 +97,14 @@ final class Evolution {
             case InstanceHealthChanged e ->
                 state.but()
                         .with(e.instance(), instance -> instance.suffer(e.ailment()))
+                        .build();
+            case InstanceRebuildStarted e ->
+                state.but()
+                        .with(e.instance(), instance -> instance.recorded(e.rebuild()))
+                        .build();
+            case InstanceRebuildRefused e ->
+                state.but()
+                        .with(e.instance(), instance -> instance.recorded(e.rebuild()))
                         .build();
             case InstanceLost e -> become(state, e.instance(), Membership.LOST, e.at());
             case LeaderSuspected e ->
@@ -275,7 +285,7 @@ final class Evolution {
         }
         var leader = state.leader().get();
         return e.to().equals(leader.instance())
-                ? leader.begins()
+                ? e.shared().map(SharedWal::end).or(leader::begins)
                 : e.candidates().stream()
                         .filter(verdict -> verdict.instance().equals(e.to()))
                         .filter(verdict -> verdict.timeline()

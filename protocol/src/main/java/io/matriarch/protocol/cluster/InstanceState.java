@@ -1,6 +1,8 @@
 package io.matriarch.protocol.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,35 +13,51 @@ import java.util.Optional;
  * @param since when {@code membership} became what it is
  * @param ailment what it suffers from although it runs
  * @param task what an operator, or the policy, wants done to it and is not done yet
+ * @param lastRebuild the id of its last rewind or clone that is in the journal
  */
 public record InstanceState(
         InstanceSpec spec,
         Membership membership,
         Instant since,
         Optional<String> ailment,
-        Optional<InstanceTask> task) {
+        Optional<InstanceTask> task,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> lastRebuild) {
+
+    /** Without a rewind or clone on record. */
+    public InstanceState(
+            InstanceSpec spec,
+            Membership membership,
+            Instant since,
+            Optional<String> ailment,
+            Optional<InstanceTask> task) {
+        this(spec, membership, since, ailment, task, Optional.empty());
+    }
 
     public InstanceId id() {
         return spec.id();
     }
 
     InstanceState redeclared(InstanceSpec next) {
-        return new InstanceState(next, membership, since, ailment, task);
+        return new InstanceState(next, membership, since, ailment, task, lastRebuild);
     }
 
     public InstanceState become(Membership next, Instant at) {
-        return next == membership ? this : new InstanceState(spec, next, at, ailment, task);
+        return next == membership ? this : new InstanceState(spec, next, at, ailment, task, lastRebuild);
     }
 
     public InstanceState suffer(Optional<String> from) {
-        return new InstanceState(spec, membership, since, from, task);
+        return new InstanceState(spec, membership, since, from, task, lastRebuild);
     }
 
     public InstanceState begin(InstanceTask next) {
-        return new InstanceState(spec, membership, since, ailment, Optional.of(next));
+        return new InstanceState(spec, membership, since, ailment, Optional.of(next), lastRebuild);
     }
 
     public InstanceState finishTask() {
-        return new InstanceState(spec, membership, since, ailment, Optional.empty());
+        return new InstanceState(spec, membership, since, ailment, Optional.empty(), lastRebuild);
+    }
+
+    InstanceState recorded(Rebuild rebuild) {
+        return new InstanceState(spec, membership, since, ailment, task, Optional.of(rebuild.id()));
     }
 }

@@ -16,6 +16,8 @@ public sealed interface ClusterEvent
                 InstanceJoined,
                 InstanceLost,
                 InstanceHealthChanged,
+                InstanceRebuildStarted,
+                InstanceRebuildRefused,
                 LeaderSuspected,
                 LeaderRecovered,
                 LeaderRestartOrdered,

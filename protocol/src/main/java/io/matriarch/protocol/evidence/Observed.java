@@ -11,6 +11,8 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.WalPosition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,6 +65,7 @@ public record Observed(Instant since, Key key, Epoch recordedEpoch, List<Node> n
      * @param since when the agent connected or was lost
      * @param lastEnd the last end of WAL that it reported
      * @param walProgressAt when that last advanced
+     * @param highest the most WAL that it was seen to have, if it reports less
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Node(
@@ -78,7 +81,43 @@ public record Observed(Instant since, Key key, Epoch recordedEpoch, List<Node> n
             Optional<Instant> lastWellAt,
             Optional<Instant> streamingSeenAt,
             Optional<Instant> fencedAt,
-            boolean fencedSinceReport) {}
+            boolean fencedSinceReport,
+            Optional<StorageReport> storage,
+            Optional<WalPosition> highest) {
+
+        /** With sound storage. */
+        public Node(
+                InstanceId instance,
+                boolean attached,
+                boolean hostAnswers,
+                Instant since,
+                Optional<Instant> reportedAt,
+                Optional<Report> report,
+                Optional<Lsn> lastEnd,
+                Optional<Instant> walProgressAt,
+                Optional<Instant> stoppedSince,
+                Optional<Instant> lastWellAt,
+                Optional<Instant> streamingSeenAt,
+                Optional<Instant> fencedAt,
+                boolean fencedSinceReport) {
+            this(
+                    instance,
+                    attached,
+                    hostAnswers,
+                    since,
+                    reportedAt,
+                    report,
+                    lastEnd,
+                    walProgressAt,
+                    stoppedSince,
+                    lastWellAt,
+                    streamingSeenAt,
+                    fencedAt,
+                    fencedSinceReport,
+                    Optional.empty(),
+                    Optional.empty());
+        }
+    }
 
     /**
      * The last report of an agent; see {@link AgentReport} and {@link PostgresReport}.

@@ -26,6 +26,8 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -71,6 +73,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -283,6 +286,8 @@ final class RandomEvents {
                                 new MajorUpgradeAdvanced.Primary(d.id(), new SystemIdentifier("18"), 18, d.timeline())),
                         d.at());
             case 57 -> new MajorUpgradeEnded(d.operationId(), true, "done", d.at());
+            case 58 -> new InstanceRebuildStarted(d.id(), rebuild(Rebuild.Method.CLONE, d.epochOf()), d.at());
+            case 59 -> new InstanceRebuildRefused(d.id(), rebuild(Rebuild.Method.KEEP, d.epochOf()), d.at());
             case 42 ->
                 new PasswordRotationStarted(
                         d.operationId(), List.of(new RoleName("postgres")), Optional.empty(), d.at());
@@ -310,5 +315,9 @@ final class RandomEvents {
 
     private static InstanceSpec spec(Draw d) {
         return new InstanceSpec(d.id(), new NodeAddress("10.0.0." + d.instance()), DeclaredRole.REPLICA);
+    }
+
+    private static Rebuild rebuild(Rebuild.Method method, Epoch epoch) {
+        return new Rebuild("id-" + epoch, method, epoch, "pg-test-1", "diverged", Optional.empty(), Optional.empty());
     }
 }

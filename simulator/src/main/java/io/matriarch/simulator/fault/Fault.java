@@ -83,6 +83,21 @@ public sealed interface Fault {
      */
     record VolumeSwapped(Target target) implements OnNodes {}
 
+    /** A disk that does not return what was written to it. */
+    sealed interface OnStorage extends OnNodes {}
+
+    /** A record of its WAL becomes unreadable: one that it has not replayed yet if there is any, else a recent one. */
+    record WalDamaged(Target target) implements OnStorage {}
+
+    /** As {@link PowerLost}, and the end of its flushed WAL is gone. Lasts. */
+    record WalMissing(Target target) implements OnStorage {}
+
+    /** As {@link PowerLost}, and all its WAL files are empty. Lasts. */
+    record WalEmptied(Target target) implements OnStorage {}
+
+    /** A snapshot of all its files is taken, the agent's too. At the end the host restarts from that snapshot. Lasts. */
+    record OlderCopy(Target target) implements OnStorage {}
+
     /** {@code kill -9} of the agent; PostgreSQL lives. */
     record AgentKilled(Target target) implements OnNodes {}
 

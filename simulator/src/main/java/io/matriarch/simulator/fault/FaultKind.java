@@ -166,7 +166,11 @@ public enum FaultKind {
             40,
             _ -> new Fault.OrchestratorsWithoutJournal()),
     ORCHESTRATORS_BACK(FaultArea.ORCHESTRATOR, Fault.OrchestratorsBack.class, _ -> new Fault.OrchestratorsBack()),
-    OLD_AGENT(FaultArea.ORCHESTRATOR, Fault.OldAgent.class, 5, 40, draw -> new Fault.OldAgent(draw.target()));
+    OLD_AGENT(FaultArea.ORCHESTRATOR, Fault.OldAgent.class, 5, 40, draw -> new Fault.OldAgent(draw.target())),
+    WAL_DAMAGED(FaultArea.NODE, Fault.WalDamaged.class, draw -> new Fault.WalDamaged(draw.target())),
+    WAL_MISSING(FaultArea.NODE, Fault.WalMissing.class, 1, 20, draw -> new Fault.WalMissing(draw.target())),
+    WAL_EMPTIED(FaultArea.NODE, Fault.WalEmptied.class, 1, 20, draw -> new Fault.WalEmptied(draw.target())),
+    OLDER_COPY(FaultArea.NODE, Fault.OlderCopy.class, 1, 15, draw -> new Fault.OlderCopy(draw.target()));
 
     private static final Map<String, FaultKind> BY_WORD =
             Arrays.stream(values()).collect(Collectors.toMap(FaultKind::word, Function.identity()));

@@ -73,7 +73,9 @@ public record Profile(
         /** As {@link #ZONE_LOSS}, with no orchestrator. */
         UNATTENDED_ZONE_LOSS,
         /** As {@link #CASCADE}, in the cluster of {@link #ZONE_LOSS}. */
-        ZONED_CASCADE;
+        ZONED_CASCADE,
+        /** The disk of one host loses or damages WAL around a change of primary. */
+        STORAGE;
 
         /** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
@@ -212,6 +214,7 @@ public record Profile(
                     case CASCADE, ZONED_CASCADE -> cascade(chance, room);
                     case MOMENTS -> moments(chance, room);
                     case SWARM, BUILDING -> swarm(chance, room);
+                    case STORAGE -> StoragePlans.draw(chance, room);
                     case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
@@ -335,6 +338,7 @@ public record Profile(
                         && !kind.isUnattended()
                         && !UNUSUAL.contains(kind)
                         && !ONLY_ALONE.contains(kind)
+                        && !StoragePlans.KINDS.contains(kind)
                         && !OF_STANDBY_CLUSTERS.contains(kind))
                 .toList();
     }
@@ -393,6 +397,9 @@ public record Profile(
                         .filter(kind -> kind.area() != FaultArea.ORCHESTRATOR
                                 && (kind.area() != FaultArea.OPERATOR || kind == FaultKind.PAUSE))
                         .toList());
+        var storage = "one host's WAL is damaged, missing, empty or an older copy around a change of primary";
+        add(all, inQuorumMode("storage", storage, Style.STORAGE, StoragePlans.KINDS));
+        add(all, "async-storage", storage, Style.STORAGE, StoragePlans.KINDS);
         var zoneLoss = "all hosts of one of three zones fail at once";
         add(all, inQuorumMode("zone-loss", zoneLoss, Style.ZONE_LOSS, ZonePlans.KINDS));
         add(

@@ -89,6 +89,13 @@ public sealed interface Happening {
     /** The data directory was replaced, created or deleted. {@code keptOld}: what was there before lies beside it. */
     record DataReplaced(InstanceId instance, String how, boolean keptOld) implements Happening {}
 
+    /**
+     * A disk has lost or damaged flushed WAL after {@code from}.
+     *
+     * @param traceless whether nothing on that host shows that there was more
+     */
+    record WalLost(InstanceId instance, Timeline timeline, Lsn from, Lsn to, boolean traceless) implements Happening {}
+
     /** What a replacement had left was deleted. */
     record LeftoverDeleted(InstanceId instance, boolean replacementStreams) implements Happening {}
 

@@ -113,6 +113,7 @@ public final class Checkers implements History.Listener {
                 new DeclarationsAreHeeded(scene, verdicts),
                 new OneWriterPerSequenceNumber(verdicts),
                 losses,
+                new ReadableCommitsSurvive(scene, disks, rpo, verdicts),
                 new EndOfWalIsWhatWasFound(verdicts),
                 new RestartsAreAffirmed(scene, verdicts),
                 new WhatIsAcknowledgedIsHeld(scene, disks, rpo, verdicts),
@@ -185,6 +186,15 @@ public final class Checkers implements History.Listener {
     /** The trial has stalls and no failure: every change of primary and every killed process is a violation. Call it before the trial begins. */
     public void allowNoFailover() {
         stalls.enable();
+    }
+
+    /** The trial has faults of storage, so every acknowledged write is tracked. Call it before the trial begins. */
+    public void distrustDisks() {
+        for (var checker : all) {
+            if (checker instanceof ReadableCommitsSurvive commits) {
+                commits.enable();
+            }
+        }
     }
 
     /** The events come from the product, so each decision has to record its inputs. Call it before the trial begins. */

@@ -109,6 +109,7 @@ final class Decisions {
         return fault instanceof Fault.HostCrashed
                 || fault instanceof Fault.PowerLost
                 || fault instanceof Fault.DataLost
+                || (fault instanceof Fault.OnStorage && !(fault instanceof Fault.WalDamaged))
                 || fault instanceof Fault.NodeCutOff
                 || (scene.forks().isByAgent()
                         ? fault instanceof Fault.CutFromEtcd

@@ -3,6 +3,7 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import java.util.function.Predicate;
 
 /** What instances really have on disk while a trial goes on. */
 public interface Disks {
@@ -22,4 +23,9 @@ public interface Disks {
 
     /** Where the WAL of {@code instance} ends that no loss of power takes from it; 0 when it has no data. */
     Lsn end(InstanceId instance);
+
+    /** Which instances can read, whenever that is asked, what {@code writer} has just written up to {@code end}. */
+    default Predicate<InstanceId> readers(InstanceId writer, Timeline timeline, Lsn end) {
+        return instance -> share(instance, writer, timeline, end) == Share.ALL;
+    }
 }

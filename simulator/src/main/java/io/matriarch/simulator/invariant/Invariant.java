@@ -25,7 +25,11 @@ public enum Invariant {
             17, "no exception terminates an agent or the cluster actor, except for journal failures", Kind.SAFETY),
     THE_JOURNAL_TELLS_THE_TIMES(
             18, "the journal records when a leader failed and how long each failover phase took", Kind.SAFETY),
-    PEOPLE_ARE_TOLD_WHAT_IS_SO(19, "events, instance lists and command responses are accurate", Kind.SAFETY);
+    PEOPLE_ARE_TOLD_WHAT_IS_SO(19, "events, instance lists and command responses are accurate", Kind.SAFETY),
+    READABLE_COMMITS_SURVIVE(
+            20,
+            "in quorum mode no acknowledged commit that one member can still read is lost without --force",
+            Kind.SAFETY);
 
     /** Which exit code a violation leads to. */
     public enum Kind {

@@ -64,6 +64,7 @@ final class LossWithinRpo implements Checker {
     /** Whom somebody has promoted by hand: they count from when they lead, if they come to that. */
     private final Map<InstanceId, BecameWritable> byHand = new HashMap<>();
 
+    private final List<Happening.WalLost> lostByDisks = new ArrayList<>();
     private final List<Loss> all = new ArrayList<>();
 
     /**
@@ -101,6 +102,8 @@ final class LossWithinRpo implements Checker {
                     .ifPresent(became -> leads(atNanos, became));
         } else if (happening instanceof Told(var _, var instance, ToAgent.Assign(Assignment.Lead _))) {
             toldToLead.putIfAbsent(instance, atNanos);
+        } else if (happening instanceof Happening.WalLost lost && lost.traceless()) {
+            lostByDisks.add(lost);
         } else if (happening instanceof EventPersisted persisted) {
             onEvent(atNanos, persisted.writer(), persisted.event());
         }
@@ -243,6 +246,11 @@ final class LossWithinRpo implements Checker {
         }
         if (gone.window().isPresent()) {
             return gone.window();
+        }
+        // ReadableCommitsSurvive judges whether that could have been noticed.
+        if (rpo.isAlwaysQuorum()
+                && lostByDisks.stream().anyMatch(lost -> !lost.from().isAtLeast(gone.lastEnd()))) {
+            return Optional.of(Exemption.WAL_LOST_WITHOUT_TRACE.reason());
         }
         var powerless = decided.isPresent()
                 && scene.troubles().all().stream()

@@ -152,6 +152,7 @@ final class LiveInjection {
                     Fault.WalSenderHung _,
                     Fault.PowerLost _,
                     Fault.DataLost _,
+                    Fault.OnStorage _,
                     Fault.VolumeSwapped _,
                     Fault.RewindFails _,
                     Fault.KilledUnderLoad _,

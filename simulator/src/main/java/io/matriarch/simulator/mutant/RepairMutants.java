@@ -33,13 +33,31 @@ final class RepairMutants {
                         "a server with diverged WAL is started as a standby without a rewind",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        mapArgument("agent.Following#start", "agent.Turn#serve", 0, HOOKS + "asItIs")),
+                        mapArgument("agent.Following#start", "agent.Rebuilding#begin", 1, HOOKS + "asItIs")),
                 repair(
                         "copied-without-need",
                         "a server with diverged WAL is cloned although a rewind would suffice",
                         strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.NO_FLAPPING,
-                        mapArgument("agent.Following#start", "agent.Turn#serve", 0, HOOKS + "aCopy")),
+                        mapArgument("agent.Following#start", "agent.Rebuilding#begin", 1, HOOKS + "aCopy")),
+                repair(
+                        "promoted-on-received-wal",
+                        "a standby is promoted before it has replayed what the decision relied on",
+                        drawn("storage"),
+                        Invariant.READABLE_COMMITS_SURVIVE,
+                        alwaysReturn("agent.ReplayGate#isPassed", TRUE)),
+                repair(
+                        "better-copy-overwritten",
+                        "a standby is cloned from a primary that has lost WAL of its own",
+                        kept("primary-boots-from-an-older-copy"),
+                        Invariant.READABLE_COMMITS_SURVIVE,
+                        alwaysReturn("protocol.internal.DiscardedWal#beyondDecision", FALSE)),
+                repair(
+                        "primary-started-unverified",
+                        "a primary is started although its recovery will end early",
+                        drawn("storage"),
+                        Invariant.READABLE_COMMITS_SURVIVE,
+                        alwaysReturn("agent.WalIntegrity#mayStartPrimary", TRUE)),
                 repair(
                         "timeline-number-shared",
                         "a candidate takes the next timeline number that is unused on its own server",

@@ -24,7 +24,9 @@ public final class Gate {
             new Part("quorum", new Seeds(1, 400)),
             new Part("quorum-swarm", new Seeds(1, 400)),
             new Part("quorum-cascade", new Seeds(1, 400)),
-            new Part("quorum-moments", new Seeds(1, 400)));
+            new Part("quorum-moments", new Seeds(1, 400)),
+            new Part("storage", new Seeds(1, 300)),
+            new Part("async-storage", new Seeds(1, 100)));
     /** Stalls under a high write rate, and no failure. */
     private static final List<Part> BUSY =
             List.of(new Part("busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));

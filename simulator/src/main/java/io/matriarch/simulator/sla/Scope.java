@@ -109,6 +109,7 @@ final class Scope {
                     Fault.HostCrashed _,
                     Fault.PowerLost _,
                     Fault.DataLost _,
+                    Fault.OnStorage _,
                     Fault.VolumeSwapped _,
                     Fault.AgentKilled _,
                     Fault.AgentFrozen _,

@@ -61,7 +61,8 @@ public enum UsualOutage {
             case DISK_FULL -> Optional.of(WITHOUT_ROOM);
             case CUT_FROM_PEERS -> Optional.of(WITHOUT_STANDBYS);
             case VOLUME_SWAPPED -> Optional.of(WITHOUT_DATA);
-            case HOST_CRASHED, POWER_LOST, DATA_LOST -> Optional.of(HOST_GONE);
+            case HOST_CRASHED, POWER_LOST, DATA_LOST, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->
+                Optional.of(HOST_GONE);
             case NODE_CUT_OFF, KILLED_UNDER_LOAD, MACHINE_STALLED, AGENT_BROKEN -> Optional.of(LEASE);
             case POSTMASTER_HUNG, CONNECTIONS_EXHAUSTED -> Optional.of(HANGING);
             case FSYNC_STALLED -> Optional.of(DISK_STALLED);

@@ -3,6 +3,7 @@ package io.matriarch.simulator.story;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.Assignment;
@@ -40,6 +41,7 @@ final class Phrases {
                     ServerWork.Inspect _,
                     ServerWork.CheckFit _,
                     ServerWork.FindEndOfWal _,
+                    ServerWork.OnStorage _,
                     ServerWork.Converge _,
                     ServerWork.Checkpoint _,
                     ServerWork.DiscardReplaced _,
@@ -58,7 +60,13 @@ final class Phrases {
                         .orElse("the end of its WAL on disk is unknown"));
             case WorkResult.Adopted(var running) ->
                 running ? Optional.of("adopts the running PostgreSQL") : Optional.empty();
-            case WorkResult.Inspected _, WorkResult.Fitted _ -> Optional.empty();
+            case WorkResult.WalChecked(WalStorage.Check.Damaged(var damage)) ->
+                Optional.of("finds " + damage.sentence());
+            case WorkResult.WalChecked _,
+                    WorkResult.Replayed _,
+                    WorkResult.Assessed _,
+                    WorkResult.Inspected _,
+                    WorkResult.Fitted _ -> Optional.empty();
         };
     }
 
@@ -72,6 +80,7 @@ final class Phrases {
 
     private static String name(ServerWork work) {
         return switch (work) {
+            case ServerWork.OnStorage _ -> "checking WAL";
             case ServerWork.Adopt _ -> "adopting PostgreSQL";
             case ServerWork.Inspect _ -> "inspecting the data directory";
             case ServerWork.Initialize _ -> "initdb";

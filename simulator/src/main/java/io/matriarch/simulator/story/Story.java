@@ -79,6 +79,11 @@ public final class Story implements History.Listener {
             case Happening.WalDiscarded gone -> say(at, gone.instance(), Facts.gone(gone));
             case Happening.ForksMixed(var who, var upstream, var timeline) ->
                 say(at, who, "requests WAL from %s on timeline %s, which is not its own".formatted(upstream, timeline));
+            case Happening.WalLost lost ->
+                say(
+                        at,
+                        lost.instance(),
+                        "its disk loses or damages WAL between %s and %s".formatted(lost.from(), lost.to()));
             case Happening.DataReplaced data -> say(at, data.instance(), Facts.replaced(data));
             case Happening.LeftoverDeleted leftover -> say(at, leftover.instance(), Facts.deleted(leftover));
             case Happening.WalKept(var who, var slots) -> say(at, who, "retains WAL for " + String.join(", ", slots));

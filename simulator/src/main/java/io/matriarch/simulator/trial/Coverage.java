@@ -53,6 +53,7 @@ public final class Coverage implements History.Listener {
                     Happening.StreamingBegan _,
                     Happening.StreamingEnded _,
                     Happening.ForksMixed _,
+                    Happening.WalLost _,
                     Happening.DataReplaced _,
                     Happening.LeftoverDeleted _,
                     Happening.WalKept _,

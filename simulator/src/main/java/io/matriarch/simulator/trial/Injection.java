@@ -261,6 +261,13 @@ final class Injection {
             case Fault.DataLost _ -> holds.hold("host " + node.place(), node::loseData, node::boot);
             case Fault.VolumeSwapped _ ->
                 holds.hold("host " + node.place(), node::restartWithOtherData, node::restartWithOwnData);
+            case Fault.WalDamaged _ -> once(postgres::damageWal);
+            case Fault.WalMissing _, Fault.WalEmptied _ -> {
+                var boot = holds.hold("host " + node.place(), () -> node.crash(true), node::boot);
+                postgres.loseWal(fault instanceof Fault.WalEmptied);
+                yield boot;
+            }
+            case Fault.OlderCopy _ -> node.snapshot();
             case Fault.AgentKilled _ -> once(node::killAgent);
             case Fault.AgentBroken _ -> toggle("no agents " + node.place(), node::breakAgents);
             case Fault.LoginsBroken(var _, var hang) ->

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Happening;
@@ -103,6 +104,9 @@ public final class Trial implements TrialRunner {
                     ? Checkers.whereAgentsDecide(settings.bounds(), disks, violations::add)
                     : Checkers.all(settings.bounds(), disks, usual, violations::add);
             checkers.requireRecordedInputs();
+            if (hasStorageFaults()) {
+                checkers.distrustDisks();
+            }
             if (settings.isOnlyBusy(plan)) {
                 checkers.allowNoFailover();
             }
@@ -113,6 +117,10 @@ public final class Trial implements TrialRunner {
             }
             world = new World(runtime, settings, plan, seed, history);
             injection = new Injection(world);
+        }
+
+        private boolean hasStorageFaults() {
+            return plan.faults().stream().anyMatch(planned -> planned.fault() instanceof Fault.OnStorage);
         }
 
         /** The world is there by the time that anybody asks. */
@@ -248,6 +256,9 @@ public final class Trial implements TrialRunner {
             time.at(over, () -> {
                 injection.heal();
                 history.note(new Happening.Healed());
+                if (hasStorageFaults()) {
+                    new StorageOperator(world).lookLater();
+                }
             });
         }
 

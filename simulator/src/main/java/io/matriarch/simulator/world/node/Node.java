@@ -149,6 +149,21 @@ public final class Node {
         boot();
     }
 
+    /** Takes a snapshot of all its files; the result restarts it from them. */
+    public Runnable snapshot() {
+        var pledge = host.pledges().onDisk();
+        var files = host.postgres().snapshot();
+        return () -> {
+            var wasUp = up;
+            crash(true);
+            host.pledges().restore(pledge);
+            files.run();
+            if (wasUp) {
+                boot();
+            }
+        };
+    }
+
     /** It restarts with its own again. */
     public void restartWithOwnData() {
         crash(false);

@@ -124,4 +124,10 @@ final class PledgeFile {
             inPlace = onDisk;
         }
     }
+
+    /** An older copy takes its place. */
+    void restore(Pledge older) {
+        inPlace = older;
+        onDisk = older;
+    }
 }

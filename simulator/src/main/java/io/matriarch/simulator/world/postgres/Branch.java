@@ -38,6 +38,11 @@ final class Branch {
         return new Branch(next, this, at, by);
     }
 
+    /** Where this timeline ID began. A primary that has lost WAL forks off without taking a new one. */
+    Branch origin() {
+        return parent != null && parent.timeline.equals(timeline) ? parent.origin() : this;
+    }
+
     /** The one on the way to this that WAL ending at {@code lsn} was written on. */
     Branch at(long lsn) {
         var branch = this;
@@ -97,7 +102,7 @@ final class Branch {
         var known = history;
         if (known == null) {
             var ancestors = new ArrayList<Ancestor>();
-            for (var branch = this; branch.parent != null; branch = branch.parent) {
+            for (var branch = origin(); branch.parent != null; branch = branch.parent.origin()) {
                 ancestors.addFirst(new Ancestor(branch.parent.timeline, new Lsn(branch.forkedAt)));
             }
             known = new TimelineHistory(ancestors, timeline);

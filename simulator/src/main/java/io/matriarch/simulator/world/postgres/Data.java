@@ -22,6 +22,7 @@ final class Data {
 
     final SystemIdentifier system;
     final Slots slots;
+    final WalFaults faults = new WalFaults();
     Branch branch;
     long inserted;
     long written;
@@ -99,6 +100,42 @@ final class Data {
         return data;
     }
 
+    /** As a snapshot of the volume has it. */
+    Data snapshot() {
+        var copy = new Data(system, branch, flushed, slots);
+        copy.redo = redo;
+        copy.oldest = oldest;
+        copy.standby = standby;
+        copy.cleanlyShutDown = cleanlyShutDown;
+        copy.replicator = replicator;
+        copy.checkpointTimeline = checkpointTimeline;
+        copy.newest = newest;
+        copy.faults.mark = faults.mark;
+        copy.faults.damagedAt = faults.damagedAt;
+        copy.faults.empty = faults.empty;
+        return copy;
+    }
+
+    /** Where a recovery from the last checkpoint would end. */
+    long readable() {
+        return faults.damagedAt >= redo ? Math.min(faults.damagedAt, written) : written;
+    }
+
+    /** Whether the agent can tell that the end of its WAL is gone. */
+    boolean hasLostItsEnd() {
+        return faults.empty || written < faults.mark;
+    }
+
+    /** Recovery has ended there, or the rest is gone. */
+    void truncate(long end) {
+        faults.lostUpTo = Math.max(faults.lostUpTo, written);
+        endAt(end);
+        branch = branch.at(end + 1);
+        if (faults.damagedAt >= end) {
+            faults.repaired();
+        }
+    }
+
     void endAt(long end) {
         inserted = end;
         written = end;
@@ -140,6 +177,10 @@ final class Data {
     /** It was promoted, and has forked off. */
     void fork(InstanceId by) {
         newest = new Timeline(Math.max(newest.value(), placeholder) + 1);
+        if (faults.replayEndsAt < flushed) {
+            truncate(faults.replayEndsAt);
+        }
+        faults.lostUpTo = 0;
         branch = branch.fork(flushed, newest, by);
         standby = false;
     }

@@ -88,8 +88,10 @@ final class Questions {
                                 : new Fit.Untold(isRecovering()))));
     }
 
-    private boolean isRecovering() {
-        return agent.server.phase() == Server.Phase.STARTING && !agent.server.isHung();
+    boolean isRecovering() {
+        return agent.server.phase() == Server.Phase.STARTING
+                && !agent.server.isHung()
+                && !agent.server.data().faults.empty;
     }
 
     /** Asks the server when it runs, and reads the WAL on disk when it does not. */
@@ -131,13 +133,14 @@ final class Questions {
             return new Fit.Unknown("cannot read the local data directory");
         }
         var end = new Lsn(ours.written);
-        var our = new Fitness.Past(ours.system, ours.branch.history(), end);
-        var their =
-                new Fitness.Past(theirs.system, theirs.branch.history(), new Lsn(theirs.flushed), !peer.isPrimary());
-        var fit = Fitness.of(our, their);
-        var same = Fitness.sameUpTo(fit, our).map(Lsn::value);
-        if (same.isPresent() && !isSame(ours, theirs, same.get())) {
-            return Fitness.forked(our, their);
+        var fit = compare(ours, peer);
+        if (!agent.server.isRunning() && (ours.hasLostItsEnd() || ours.readable() < ours.written)) {
+            if (fit instanceof Fit.Diverged(var fork, var _)) {
+                return new Fit.OtherFork(fork, end);
+            }
+            if (fit instanceof Fit.CanStream && !ours.standby) {
+                return new Fit.OtherFork(new Lsn(ours.readable()), end);
+            }
         }
         if (fit instanceof Fit.CanStream) {
             if (ours.written < theirs.oldest) {
@@ -146,5 +149,23 @@ final class Questions {
             theirs.slots.renewLost(agent.machine.self.slotName(), peer.isPrimary() ? theirs.redo : Slots.NOTHING);
         }
         return fit;
+    }
+
+    /** By histories, and by the WAL itself. */
+    static Fit compare(Data ours, Server peer) {
+        var our = past(ours);
+        var their = past(peer);
+        var fit = Fitness.of(our, their);
+        var same = Fitness.sameUpTo(fit, our).map(Lsn::value);
+        return same.isPresent() && !isSame(ours, peer.data(), same.get()) ? Fitness.forked(our, their) : fit;
+    }
+
+    static Fitness.Past past(Data data) {
+        return new Fitness.Past(data.system, data.branch.history(), new Lsn(data.written), data.standby);
+    }
+
+    static Fitness.Past past(Server peer) {
+        var data = peer.data();
+        return new Fitness.Past(data.system, data.branch.history(), new Lsn(data.flushed), !peer.isPrimary());
     }
 }

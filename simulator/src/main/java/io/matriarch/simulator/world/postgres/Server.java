@@ -195,6 +195,9 @@ final class Server {
             return;
         }
         var data = data();
+        if (!recoversWal(data)) {
+            return;
+        }
         data.endAt(data.written);
         phase = Phase.RUNNING;
         replay.startAt(data.flushed, machine.now());
@@ -210,8 +213,39 @@ final class Server {
         after(CHECKPOINT_NANOS, this::checkpointInTime);
     }
 
+    /** Recovery takes the first unreadable record for the end of WAL. A standby can fetch what it lacks, its checkpoint too. */
+    private boolean recoversWal(Data data) {
+        var faults = data.faults;
+        if (faults.empty && primary) {
+            end("PANIC: could not locate a valid checkpoint record");
+            return false;
+        }
+        if (faults.empty && !receiver.couldStream()) {
+            after(FULL_DISK_CHECK_NANOS, this::recovered);
+            return false;
+        }
+        faults.empty = false;
+        faults.receivedSinceStart = false;
+        faults.replayEndsAt = data.readable() < data.written ? data.readable() : WalFaults.NOWHERE;
+        if (primary && (data.readable() < data.written || faults.lostUpTo > data.written)) {
+            data.truncate(data.readable());
+            data.branch = data.branch.fork(data.written, data.branch.timeline, machine.self);
+            faults.lostUpTo = 0;
+            log.restart(machine.now(), data.flushed);
+        }
+        return true;
+    }
+
+    /** Whether its replay has stopped at a record that it cannot read. */
+    boolean isStuck() {
+        return phase == Phase.RUNNING
+                && !primary
+                && !replay.isPaused()
+                && data().faults.replayEndsAt != WalFaults.NOWHERE;
+    }
+
     private void becomeWritable() {
-        var branch = data().branch;
+        var branch = data().branch.origin();
         var parent = branch.parent == null ? branch : branch.parent;
         machine.history.note(
                 new Happening.BecameWritable(machine.self, branch.timeline, parent.timeline, new Lsn(branch.forkedAt)));
@@ -299,6 +333,7 @@ final class Server {
         settle();
         var data = disk.data();
         replay.pause(on, machine.now(), data == null ? 0 : data.flushed);
+        receiver.stopIfStuck();
     }
 
     // Clients
@@ -459,7 +494,7 @@ final class Server {
 
     /** How far a standby has applied what it has received. */
     long replayed() {
-        return replay.at(machine.now(), data().flushed);
+        return replay.at(machine.now(), Math.min(data().flushed, data().faults.replayEndsAt));
     }
 
     /** What it had flushed, and so would have sent on, at a moment not long ago. */

@@ -22,6 +22,8 @@ final class Sight {
     private static final Upstream NO_RECEIVER =
             new Upstream(Optional.empty(), false, Optional.empty(), Optional.empty());
 
+    private static final PostgresReport.Replay WAITING_FOR_WAL =
+            new PostgresReport.Replay(false, Optional.empty(), Optional.of(PostgresReport.Startup.WAITING_FOR_WAL));
     private static final Supplies ROOMY = withRoom(500L << 30);
     private static final Supplies SCARCE = withRoom(500L << 20);
     private static final Supplies FULL = withRoom(0);
@@ -97,7 +99,9 @@ final class Sight {
         return Observation.ended(
                         agent.disk.inspect(false),
                         agent.endedOnPurpose,
-                        data != null && found ? Optional.of(new Lsn(data.written)) : Optional.empty())
+                        data != null && found && !data.hasLostItsEnd()
+                                ? Optional.of(new Lsn(data.written))
+                                : Optional.empty())
                 .with(supplies());
     }
 
@@ -147,12 +151,16 @@ final class Sight {
         server.settle();
         var data = server.data();
         var standby = !server.isPrimary();
+        if (!standby || !data.hasLostItsEnd()) {
+            data.faults.mark = data.flushed;
+        }
+        var waits = server.isStuck() || (data.hasLostItsEnd() && !server.replay.isPaused());
         return new PostgresReport(
                 ServerState.RUNNING,
                 Optional.of(standby ? ServerRole.STANDBY : ServerRole.PRIMARY),
                 Optional.of(data.system),
                 Optional.of(data.branch.timeline),
-                Optional.of(new Lsn(data.flushed)),
+                data.hasLostItsEnd() ? Optional.empty() : Optional.of(new Lsn(data.flushed)),
                 standby ? Optional.of(new Lsn(server.replayed())) : Optional.empty(),
                 standby ? Optional.of(upstream()) : Optional.empty(),
                 server.senders.links(),
@@ -160,7 +168,7 @@ final class Sight {
                 Optional.empty(),
                 supplies(),
                 Optional.of(server.said()),
-                Optional.empty());
+                waits ? Optional.of(WAITING_FOR_WAL) : Optional.empty());
     }
 
     private Upstream upstream() {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -109,6 +110,7 @@ public final class VirtualPostgres {
             case ServerWork.FindEndOfWal() -> findEndOfWal(done);
             case ServerWork.CheckFit(var leader) ->
                 questions.fit(leader, fit -> done.accept(new WorkResult.Fitted(fit)));
+            case ServerWork.OnStorage check -> new WalChecks(agent, questions).perform(check, done);
             case ServerWork.Initialize() -> lifecycle.initialize(done);
             case ServerWork.StartPrimary() -> lifecycle.startPrimary(settings, done);
             case ServerWork.StartStandby(var leader) -> lifecycle.startStandby(leader, settings, done);
@@ -152,7 +154,9 @@ public final class VirtualPostgres {
             server.settle();
             var data = disk.data();
             agent.endKnown = data != null && !server.isRunning();
-            done.accept(new WorkResult.EndOfWal(Optional.ofNullable(data).map(whole -> new Lsn(whole.written))));
+            done.accept(new WorkResult.EndOfWal(Optional.ofNullable(data)
+                    .filter(whole -> !whole.hasLostItsEnd())
+                    .map(whole -> new Lsn(whole.written))));
         });
     }
 
@@ -325,6 +329,32 @@ public final class VirtualPostgres {
         return data == null ? Lsn.ZERO : new Lsn(data.flushed);
     }
 
+    /** Which servers have replayed, or could replay, what this one has written up to {@code end}. */
+    public Predicate<VirtualPostgres> readersOf(Lsn end) {
+        var written = Optional.ofNullable(disk.data()).map(data -> data.branch.at(end.value()));
+        return other ->
+                written.filter(branch -> other.canRead(branch, end.value())).isPresent();
+    }
+
+    private boolean canRead(Branch branch, long end) {
+        server.settle();
+        var data = disk.data();
+        return data != null
+                && !data.faults.empty
+                && data.branch.passesThrough(branch, end)
+                && end
+                        <= (server.phase() == Server.Phase.RUNNING
+                                ? Math.min(data.written, data.faults.replayEndsAt)
+                                : data.readable());
+    }
+
+    /** Whether its disk has lost flushed WAL that it has not received again. */
+    public boolean hasLostWal() {
+        server.settle();
+        var data = disk.data();
+        return data != null && data.faults.lostUpTo > data.flushed;
+    }
+
     public boolean hasData() {
         return disk.data() != null;
     }
@@ -460,6 +490,21 @@ public final class VirtualPostgres {
     /** Where its data directory was lies that of another system, whose WAL may well have come further; nothing of it runs. */
     public void mountOther() {
         disk.mountOther(Data.ofAnother(machine.random));
+    }
+
+    /** One record of its WAL becomes unreadable. */
+    public void damageWal() {
+        new LyingDisk(server).damage();
+    }
+
+    /** The end of its flushed WAL is gone, or all of it; nothing of it runs. */
+    public void loseWal(boolean all) {
+        new LyingDisk(server).lose(all);
+    }
+
+    /** Takes a snapshot of its files; the result puts them back, while nothing of it runs. */
+    public Runnable snapshot() {
+        return new LyingDisk(server).snapshot();
     }
 
     /** Its own is back. */

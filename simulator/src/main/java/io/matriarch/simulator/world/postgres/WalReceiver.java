@@ -120,7 +120,12 @@ final class WalReceiver {
         var has = current.flushedAt(server.machine.now());
         if (has > data.flushed) {
             data.endAt(has);
+            var before = data.branch.timeline;
             data.branch = current.branchAt(has);
+            if (!before.equals(data.branch.timeline)) {
+                data.faults.mark = 0;
+                data.faults.lostUpTo = 0;
+            }
             data.knowsOf(data.branch.timeline);
         }
     }
@@ -177,7 +182,7 @@ final class WalReceiver {
         if (!wanted || target == null || stream != null) {
             return;
         }
-        if (broken) {
+        if (broken || loops()) {
             obstacle = "broken";
             retry();
             return;
@@ -202,6 +207,53 @@ final class WalReceiver {
         }
     }
 
+    /** Recovery ends each WAL receiver at once while it believes that it has the record already. */
+    private boolean loops() {
+        return server.isStuck() && server.data().faults.receivedSinceStart;
+    }
+
+    void stopIfStuck() {
+        if (stream != null && loops()) {
+            disconnect("unreadable WAL", true);
+            retry();
+        }
+    }
+
+    boolean couldStream() {
+        return upstream()
+                .flatMap(target -> server.peers.at(target.address()))
+                .map(VirtualPostgres::server)
+                .filter(peer -> !broken && answers(peer) && refusal(peer).isEmpty())
+                .isPresent();
+    }
+
+    /**
+     * Streaming rewrites the current segment with the upstream's bytes, which no sender checks.
+     *
+     * @return whether replay can go on
+     */
+    private boolean takesSegmentOf(Server peer) {
+        var ours = server.data();
+        var faults = ours.faults;
+        var theirs = peer.data().faults.damagedAt;
+        var from = Math.min(ours.flushed, faults.replayEndsAt);
+        if (faults.damagedAt >= Data.segmentOf(from) && faults.damagedAt < peer.data().flushed) {
+            faults.repaired();
+        }
+        if (theirs != WalFaults.NOWHERE && theirs >= Data.segmentOf(from)) {
+            faults.damagedAt = theirs;
+            if (theirs >= from) {
+                ours.endAt(Math.max(ours.flushed, theirs + 1));
+                ours.branch = peer.data().branch.at(ours.flushed);
+                server.flushed();
+                faults.replayEndsAt = theirs;
+                faults.receivedSinceStart = true;
+                return false;
+            }
+        }
+        return true;
+    }
+
     private boolean answers(Server peer) {
         return peer.machine.isUp()
                 && !peer.machine.isStalled()
@@ -218,6 +270,11 @@ final class WalReceiver {
             return;
         }
         var data = server.data();
+        if (!takesSegmentOf(peer)) {
+            obstacle = "incorrect resource manager data checksum";
+            retry();
+            return;
+        }
         data.knowsOf(peer.data().newest);
         stream = new WalStream(peer, server, slotAt(peer), name);
         peer.senders.add(stream);

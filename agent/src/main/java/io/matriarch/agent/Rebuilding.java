@@ -1,0 +1,191 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.WalDamage;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Every rewind and clone goes through here: what it would discard is determined, compared with the decision on record, and persisted first. A
+ * member whose WAL no decision has given up keeps its data, read-only and without an upstream.
+ *
+ * @param discard of the attempt that is about to begin
+ * @param recorded for that attempt or a failed one before it; a retry is not recorded again
+ */
+record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> recorded) {
+
+    static final Rebuilding NONE = new Rebuilding(Optional.empty(), Optional.empty());
+
+    private static final Duration COMPARE_AGAIN = Duration.ofSeconds(10);
+
+    /** The next step towards {@code work}, a rewind or clone of the stopped server. */
+    static void begin(Turn turn, ServerWork work, Upstream upstream) {
+        var discard = discard(turn, upstream);
+        if (discard.isEmpty()) {
+            return;
+        }
+        var wal = discard.get().wal();
+        if (!Errands.isReinitializing(turn)
+                && wal.filter(DiscardedWal::beyondDecision).isPresent()) {
+            PersistentState.recorded(turn, describe(turn, Rebuild.Method.KEEP, upstream, discard.get()));
+            RepairProgress.reset(turn);
+            set(turn, NONE);
+            return;
+        }
+        // Where pg_rewind cannot help, the rewind only quarantines the WAL, and a clone follows.
+        var rewinds = work instanceof ServerWork.Rewind
+                && turn.repair.fit().filter(Fit.Diverged.class::isInstance).isPresent();
+        var next = describe(
+                turn,
+                rewinds ? Rebuild.Method.REWIND : Rebuild.Method.CLONE,
+                work instanceof ServerWork.Clone clone ? clone.source() : upstream,
+                discard.get());
+        if (turn.server
+                .storage()
+                .rebuild()
+                .recorded
+                .filter(last -> isRetry(last, next))
+                .isEmpty()) {
+            PersistentState.recorded(turn, next);
+            set(turn, new Rebuilding(discard, Optional.of(next)));
+        }
+        if (turn.saved.storage().equals(turn.pledge.storage())) {
+            turn.serve(work);
+        } else if (!turn.hasCome(turn.watch.saveNotBefore())) {
+            turn.blockedBy("cannot write the agent state file (state.json)");
+        }
+    }
+
+    private static boolean isRetry(Rebuild last, Rebuild next) {
+        return last.method() == next.method()
+                && last.wal().map(DiscardedWal::from).equals(next.wal().map(DiscardedWal::from));
+    }
+
+    private static Optional<WalStorage.Discard.Known> discard(Turn turn, Upstream upstream) {
+        if (turn.server.directory().isEmpty()) {
+            turn.serve(new ServerWork.Inspect());
+            return Optional.empty();
+        }
+        var known = switch (turn.server.directory().get()) {
+            case DataDirectory.Absent _ ->
+                Optional.of(new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
+            case DataDirectory.Unusable _ ->
+                Optional.of(new WalStorage.Discard.Known(
+                        Optional.empty(), Optional.of("the old directory is moved aside and kept")));
+            case DataDirectory.Present _ -> turn.server.storage().rebuild().discard;
+        };
+        if (known.isEmpty()) {
+            turn.serve(new ServerWork.AssessDiscard(upstream, history(turn)));
+        }
+        return known;
+    }
+
+    private static Optional<RecordedHistory> history(Turn turn) {
+        return turn.pledge.assignment().orElse(null) instanceof Assignment.Follow follow
+                ? follow.history()
+                : Optional.empty();
+    }
+
+    /** The result counts only if the assignment is still the one that it was asked for. */
+    static void assessed(Turn turn, ServerWork work, WalStorage.Discard.Known discard) {
+        turn.pledge
+                .assignment()
+                .flatMap(AgentDecider::followed)
+                .filter(upstream -> work.equals(new ServerWork.AssessDiscard(upstream, history(turn))))
+                .ifPresent(_ -> set(
+                        turn,
+                        new Rebuilding(
+                                Optional.of(discard), turn.server.storage().rebuild().recorded)));
+    }
+
+    private static Rebuild describe(
+            Turn turn, Rebuild.Method method, Upstream source, WalStorage.Discard.Known discard) {
+        var wal = turn.pledge.stored().kept().or(discard::wal);
+        return new Rebuild(
+                Long.toHexString(turn.now),
+                method,
+                turn.pledge.accepted(),
+                source.instance(),
+                reason(turn, discard),
+                wal,
+                discard.unreadable());
+    }
+
+    private static String reason(Turn turn, WalStorage.Discard.Known discard) {
+        if (Errands.isReinitializing(turn)) {
+            return "reinit was requested";
+        }
+        return switch (turn.server.directory().orElseThrow()) {
+            case DataDirectory.Absent _ -> "there is no data directory";
+            case DataDirectory.Unusable(var why) -> "the data directory is unusable: " + why;
+            case DataDirectory.Present _ when discard.unreadable().isPresent() -> "its WAL is damaged";
+            case DataDirectory.Present _ when turn.repair.fit().orElse(null) instanceof Fit.WalRemoved(var why) -> why;
+            case DataDirectory.Present _ ->
+                WalIntegrity.damage(turn)
+                        .map(WalDamage::cause)
+                        .or(() -> turn.repair.why().filter(_ -> turn.repair.mustClone()))
+                        .orElse(
+                                discard.wal().isPresent()
+                                        ? "its timeline has diverged"
+                                        : "restarts did not make it stream");
+        };
+    }
+
+    static void ended(Turn turn, ServerWork work, boolean done) {
+        if (work instanceof ServerWork.Rewind || work instanceof ServerWork.Clone) {
+            set(
+                    turn,
+                    done
+                            ? NONE
+                            : new Rebuilding(
+                                    Optional.empty(), turn.server.storage().rebuild().recorded));
+        }
+        if (done
+                && (work instanceof ServerWork.Clone
+                        || work instanceof ServerWork.DeleteData
+                        || work instanceof ServerWork.TakeRestored)) {
+            PersistentState.keepsNothing(turn);
+        }
+    }
+
+    /**
+     * Runs a member that keeps its data without an upstream, until a leader has all of its WAL.
+     *
+     * @return false if it is free to follow {@code leader}
+     */
+    static boolean keeps(Turn turn, boolean leaderReady, Upstream leader) {
+        if (turn.pledge.stored().kept().isEmpty()) {
+            return false;
+        }
+        var fit = turn.repair.fit().orElse(null);
+        if (fit instanceof Fit.CanStream || turn.server.directory().orElse(null) instanceof DataDirectory.Absent) {
+            PersistentState.keepsNothing(turn);
+            return false;
+        }
+        turn.blockedBy("it keeps WAL that the primary lacks");
+        var isUndecided =
+                fit == null || fit instanceof Fit.Unknown || fit instanceof Fit.Untold || fit instanceof Fit.Ahead;
+        if (!turn.server.isUp()) {
+            if (AgentDecider.describe(turn) && turn.mayTry()) {
+                turn.serve(new ServerWork.StartAlone());
+            }
+        } else if (leaderReady
+                && isUndecided
+                && turn.duty.side().isEmpty()
+                && RepairProgress.beginCheck(turn, COMPARE_AGAIN)) {
+            turn.serve(new ServerWork.CheckFit(leader));
+        }
+        return true;
+    }
+
+    private static void set(Turn turn, Rebuilding next) {
+        ServerNews.storageChanged(turn, turn.server.storage().with(next));
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The port through which the agent checks and repairs WAL, and the rule for what a rewind or clone may discard. Shared with the simulator, and
+ * not for use outside Matriarch. Start with {@link io.matriarch.agent.postgres.internal.WalStorage}.
+ */
+@NullMarked
+package io.matriarch.agent.postgres.internal;
+
+import org.jspecify.annotations.NullMarked;

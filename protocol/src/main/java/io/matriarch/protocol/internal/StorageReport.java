@@ -1,0 +1,41 @@
+package io.matriarch.protocol.internal;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an agent knows of its data directory beyond what PostgreSQL reports.
+ *
+ * @param kept WAL that the primary lacks and should have; the member follows no upstream while it keeps that
+ * @param replaying whether it is to be promoted and its replay has recently advanced towards the required position
+ * @param rebuilds the last few, oldest first
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record StorageReport(
+        Optional<WalDamage> damage, Optional<DiscardedWal> kept, boolean replaying, List<Rebuild> rebuilds) {
+
+    public static final StorageReport NONE = new StorageReport(Optional.empty(), Optional.empty(), false, List.of());
+
+    public StorageReport {
+        rebuilds = List.copyOf(rebuilds);
+    }
+
+    /** Empty if it says nothing. */
+    public Optional<StorageReport> unlessEmpty() {
+        return equals(NONE) ? Optional.empty() : Optional.of(this);
+    }
+
+    /** The part that the failover policy reads. */
+    public StorageReport conditions() {
+        return new StorageReport(damage, kept, false, List.of());
+    }
+
+    /** Why {@code instance} does not follow the primary, and the commands that end that. */
+    public static String whyKept(InstanceId instance, DiscardedWal wal) {
+        return ("keeps its data: the primary lacks %1$s, which no decision gave up. `matriarch failover %2$s --force --candidate %3$s` promotes this copy;"
+                        + " `matriarch reinit %2$s %3$s` discards it")
+                .formatted(wal.words(), instance.cluster(), instance);
+    }
+}

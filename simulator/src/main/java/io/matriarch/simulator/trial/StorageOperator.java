@@ -1,0 +1,47 @@
+package io.matriarch.simulator.trial;
+
+import io.matriarch.agent.AgentState;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.simulator.world.node.Node;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** The operator whom a member calls that keeps its data: promotes the copy with the most WAL, and then gives up the others. */
+final class StorageOperator {
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(15);
+
+    private final World world;
+    private boolean promoted;
+
+    StorageOperator(World world) {
+        this.world = world;
+    }
+
+    void lookLater() {
+        world.time.after(BETWEEN_LOOKS, () -> {
+            world.all().stream()
+                    .filter(StorageOperator::keepsItsData)
+                    .max(Comparator.comparing(node -> node.postgres().position()))
+                    .map(Node::instance)
+                    .ifPresent(id -> world.orchestrators.execute(
+                            promoted
+                                    ? new ClusterCommand.Reinit(id)
+                                    : new ClusterCommand.Failover(Optional.of(id), true),
+                            answer -> promoted |= answer instanceof CommandAnswer.Accepted
+                                    || !world.spec.instance(id).orElseThrow().mayLead()));
+            lookLater();
+        });
+    }
+
+    private static boolean keepsItsData(Node node) {
+        return node.agent()
+                .flatMap(AgentState::lastReport)
+                .flatMap(AgentReport::storage)
+                .flatMap(StorageReport::kept)
+                .isPresent();
+    }
+}

@@ -1,0 +1,67 @@
+package io.matriarch.simulator.world.postgres;
+
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.history.Happening;
+import java.util.Objects;
+
+/** The faults of a disk that loses or damages WAL after it was flushed. */
+record LyingDisk(Server server) {
+    /** A few seconds of the usual workload. */
+    private static final long RECENT_BYTES = 100_000;
+
+    void damage() {
+        server.settle();
+        var data = server.disk.data();
+        if (data == null || data.flushed <= data.redo + 1 || data.faults.damagedAt != WalFaults.NOWHERE) {
+            return;
+        }
+        var replayed = server.phase() == Server.Phase.RUNNING && !server.isPrimary() ? server.replayed() : data.flushed;
+        var at = replayed < data.flushed ? server.machine.random.nextLong(replayed, data.flushed) : recent(data);
+        data.faults.damagedAt = at;
+        if (at >= replayed) {
+            data.faults.replayEndsAt = at;
+            data.faults.receivedSinceStart = true;
+        }
+        note(data, at, data.flushed, false);
+        server.receiver.stopIfStuck();
+    }
+
+    /** On a host that is down. */
+    void lose(boolean all) {
+        var data = server.disk.data();
+        if (data == null || data.flushed <= data.redo + 1) {
+            return;
+        }
+        var had = data.flushed;
+        data.truncate(all ? data.redo : recent(data));
+        data.faults.empty |= all;
+        note(data, data.flushed, had, !data.hasLostItsEnd());
+    }
+
+    /** The result puts the files back, on a host that is down. */
+    Runnable snapshot() {
+        server.settle();
+        var then = server.disk.data();
+        if (then == null) {
+            return () -> {};
+        }
+        var older = then.snapshot();
+        var rule = server.disk.waitsFor();
+        return () -> {
+            var now = Objects.requireNonNullElse(server.disk.data(), then);
+            older.faults.lostUpTo = now.flushed;
+            server.disk.rewoundTo(older);
+            server.disk.waitFor(rule);
+            note(now, older.flushed, now.flushed, true);
+        };
+    }
+
+    private long recent(Data data) {
+        return server.machine.random.nextLong(Math.max(data.redo + 1, data.flushed - RECENT_BYTES), data.flushed);
+    }
+
+    private void note(Data data, long from, long to, boolean traceless) {
+        server.machine.history.note(new Happening.WalLost(
+                server.machine.self, data.branch.timeline, new Lsn(from), new Lsn(to), traceless));
+    }
+}

@@ -1,0 +1,156 @@
+package io.matriarch.simulator.world.postgres;
+
+import io.matriarch.agent.ServerWork;
+import io.matriarch.agent.WorkResult;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.DiscardRule;
+import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.WalDamage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The agent's calls of {@link WalStorage}, with the outcomes of production. */
+record WalChecks(AgentSide agent, Questions questions) {
+    private static final long POLL_NANOS = 3_000_000;
+    private static final long ANSWER_NANOS = 2_000_000_000L;
+    private static final long BEFORE_START_NANOS = 1_000_000_000L;
+    private static final long FOR_REPAIR_NANOS = 3_000_000_000L;
+
+    void perform(ServerWork.OnStorage work, Consumer<WorkResult> done) {
+        Consumer<WalStorage.Check> checked = check -> done.accept(new WorkResult.WalChecked(check));
+        agent.after(POLL_NANOS, () -> {
+            agent.server.settle();
+            var data = agent.disk.data();
+            if (data == null) {
+                done.accept(AgentSide.failed("there is no data directory"));
+                return;
+            }
+            switch (work) {
+                case ServerWork.AwaitReplay _ -> awaitReplay(done);
+                case ServerWork.RepairWal repair -> repair(data, repair, checked);
+                case ServerWork.VerifyWal(var members) -> verify(data, members, checked);
+                case ServerWork.AssessDiscard assess ->
+                    questions.ask(
+                            assess.upstream(),
+                            answer -> done.accept(new WorkResult.Assessed(assess(data, assess, answer))));
+            }
+        });
+    }
+
+    private void awaitReplay(Consumer<WorkResult> done) {
+        var server = agent.server;
+        if (server.phase() == Server.Phase.RUNNING
+                && !server.isHung()
+                && !server.isExhausted()
+                && server.replay.isPaused()) {
+            server.pauseReplay(false);
+        }
+        agent.after(server.isHung() ? ANSWER_NANOS : POLL_NANOS, () -> {
+            var answers = server.phase() == Server.Phase.RUNNING
+                    && !server.isHung()
+                    && !server.isExhausted()
+                    && !server.isPrimary();
+            done.accept(new WorkResult.Replayed(new WalStorage.Replay(
+                    answers ? Optional.of(new Lsn(server.replayed())) : Optional.empty(),
+                    answers && server.replayed() == data().faults.replayEndsAt)));
+        });
+    }
+
+    private Data data() {
+        return agent.server.data();
+    }
+
+    private void repair(Data data, ServerWork.RepairWal work, Consumer<WalStorage.Check> done) {
+        var at = data.faults.replayEndsAt;
+        if (questions.isRecovering() || (!data.hasLostItsEnd() && at == WalFaults.NOWHERE)) {
+            done.accept(new WalStorage.Check.Readable());
+        } else if (data.hasLostItsEnd()) {
+            done.accept(damaged(work.replayed(), "the end of its WAL is lost"));
+        } else {
+            anyMember(work.members(), FOR_REPAIR_NANOS, peer -> canRead(peer.data(), data.branch, at), found -> {
+                if (found) {
+                    data.faults.repaired();
+                }
+                done.accept(
+                        found
+                                ? new WalStorage.Check.Readable()
+                                : damaged(work.replayed(), "no reachable member has the record at " + new Lsn(at)));
+            });
+        }
+    }
+
+    private static boolean canRead(Data theirs, Branch branch, long at) {
+        return theirs.faults.damagedAt != at
+                && theirs.oldest <= at
+                && at < theirs.flushed
+                && theirs.branch.passesThrough(branch.at(at + 1), at + 1);
+    }
+
+    private void verify(Data data, List<Upstream> members, Consumer<WalStorage.Check> done) {
+        var readable = Optional.of(new Lsn(data.readable())).filter(_ -> !data.faults.empty);
+        damage(data)
+                .ifPresentOrElse(
+                        cause -> done.accept(damaged(readable, cause)),
+                        () -> anyMember(
+                                members,
+                                BEFORE_START_NANOS,
+                                peer -> !peer.isPrimary()
+                                        && peer.data().system.equals(data.system)
+                                        && peer.data().branch.history().equals(data.branch.history())
+                                        && peer.data().flushed > data.written,
+                                found -> done.accept(
+                                        found
+                                                ? damaged(readable, "a standby has received more WAL")
+                                                : new WalStorage.Check.Readable())));
+    }
+
+    private static Optional<String> damage(Data data) {
+        return Optional.of("WAL is readable only up to " + new Lsn(data.readable()))
+                .filter(_ -> data.hasLostItsEnd() || data.readable() < data.written);
+    }
+
+    /** Asks all at once; answers as soon as one is as wanted, all have answered, or the time is over. */
+    private void anyMember(List<Upstream> members, long nanos, Predicate<Server> wanted, Consumer<Boolean> done) {
+        var open = new ArrayList<>(members);
+        var over = new AtomicBoolean();
+        Consumer<Boolean> once = found -> {
+            if (!over.getAndSet(true)) {
+                done.accept(found);
+            }
+        };
+        agent.after(members.isEmpty() ? 1 : nanos, () -> once.accept(false));
+        members.forEach(member -> questions.ask(member, answer -> {
+            open.remove(member);
+            var found = answer instanceof Questions.Answer.Value(var peer) && wanted.test(peer);
+            if (found || open.isEmpty()) {
+                once.accept(found);
+            }
+        }));
+    }
+
+    private static WalStorage.Discard assess(Data data, ServerWork.AssessDiscard work, Questions.Answer answer) {
+        return switch (answer) {
+            case Questions.Answer.None(var why) -> new WalStorage.Discard.Unknown(why);
+            case Questions.Answer.Value(var peer) -> {
+                var discard = DiscardRule.assess(
+                        Questions.compare(data, peer),
+                        Questions.past(data),
+                        Questions.past(peer),
+                        work.history(),
+                        start -> Optional.of(new Lsn(start.value() + 1)));
+                yield discard instanceof WalStorage.Discard.Known(var wal, var _)
+                        ? new WalStorage.Discard.Known(wal, damage(data))
+                        : discard;
+            }
+        };
+    }
+
+    private static WalStorage.Check damaged(Optional<Lsn> readable, String cause) {
+        return new WalStorage.Check.Damaged(new WalDamage(readable, cause));
+    }
+}
