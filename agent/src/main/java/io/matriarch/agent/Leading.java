@@ -155,13 +155,14 @@ final class Leading {
         } else if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
             turn.blockedBy("cannot become primary: missing WAL up to "
                     + goal.notBefore().orElseThrow());
-        } else if ((whole.standby() || WalIntegrity.mayStartPrimary(turn, goal))
+        } else if ((whole.standby() || WalIntegrity.mayStartPrimary(turn, goal, false))
                 && LeaseKeeping.isHeldFor(turn, goal)) {
             if (whole.standby()) {
                 turn.serve(new ServerWork.StartAlone());
             } else if (Acknowledgements.areReady(turn, goal)
                     && turn.isGuarded()
-                    && LeaseKeeping.isAffirmed(turn, goal)) {
+                    && LeaseKeeping.isAffirmed(turn, goal)
+                    && WalIntegrity.mayStartPrimary(turn, goal, true)) {
                 turn.serve(new ServerWork.StartPrimary());
             }
         }

@@ -7,7 +7,6 @@ import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
-import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.WalDamage;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +26,7 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
 
     /** The next step towards {@code work}, a rewind or clone of the stopped server. */
     static void begin(Turn turn, ServerWork work, Upstream upstream) {
-        var discard = discard(turn, upstream);
+        var discard = discard(turn);
         if (discard.isEmpty()) {
             return;
         }
@@ -68,7 +67,7 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                 && last.wal().map(DiscardedWal::from).equals(next.wal().map(DiscardedWal::from));
     }
 
-    private static Optional<WalStorage.Discard.Known> discard(Turn turn, Upstream upstream) {
+    private static Optional<WalStorage.Discard.Known> discard(Turn turn) {
         if (turn.server.directory().isEmpty()) {
             turn.serve(new ServerWork.Inspect());
             return Optional.empty();
@@ -82,23 +81,26 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
             case DataDirectory.Present _ -> turn.server.storage().rebuild().discard;
         };
         if (known.isEmpty()) {
-            turn.serve(new ServerWork.AssessDiscard(upstream, history(turn)));
+            assessment(turn).ifPresent(turn::serve);
         }
         return known;
     }
 
-    private static Optional<RecordedHistory> history(Turn turn) {
-        return turn.pledge.assignment().orElse(null) instanceof Assignment.Follow follow
-                ? follow.history()
-                : Optional.empty();
+    /** A cascading standby is compared with the leader too: its upstream may not have followed that yet. */
+    private static Optional<ServerWork> assessment(Turn turn) {
+        return turn.pledge
+                .assignment()
+                .flatMap(goal -> goal instanceof Assignment.Follow follow
+                        ? Optional.of(new ServerWork.AssessDiscard(
+                                AgentDecider.upstreamOf(follow.directly()), follow.history()))
+                        : AgentDecider.followed(goal)
+                                .map(upstream -> new ServerWork.AssessDiscard(upstream, Optional.empty())));
     }
 
     /** The result counts only if the assignment is still the one that it was asked for. */
     static void assessed(Turn turn, ServerWork work, WalStorage.Discard.Known discard) {
-        turn.pledge
-                .assignment()
-                .flatMap(AgentDecider::followed)
-                .filter(upstream -> work.equals(new ServerWork.AssessDiscard(upstream, history(turn))))
+        assessment(turn)
+                .filter(work::equals)
                 .ifPresent(_ -> set(
                         turn,
                         new Rebuilding(

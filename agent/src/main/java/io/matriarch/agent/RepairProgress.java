@@ -211,10 +211,11 @@ final class RepairProgress {
                 }
             }
             case ServerWork.AssessDiscard _ -> {
-                // The present data is started if there is no upstream to compare it with.
-                turn.repair = turn.repair
-                        .onlyAClone(turn.repair.mustClone() && turn.repair.fit().isPresent())
-                        .unfitted();
+                if (turn.repair.mustClone() && turn.repair.fit().isEmpty()) {
+                    // The present data is tried again, and its crashes are counted anew.
+                    reset(turn);
+                }
+                turn.repair = turn.repair.mustClone() ? turn.repair : turn.repair.unfitted();
                 fail(turn, reason, LONGEST_FOR_CHEAP);
             }
             case ServerWork.Follow _,

@@ -302,7 +302,7 @@ final class Reporting {
         var takesNothing = turn.server.isDown() || isCutOff;
         return takesNothing
                 && turn.isPledged()
-                && turn.duty.isIdle()
+                && (turn.duty.isIdle() || turn.duty.isAt(ServerWork.RepairWal.class))
                 && postgres.position().isPresent();
     }
 

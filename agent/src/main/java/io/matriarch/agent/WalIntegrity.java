@@ -34,6 +34,7 @@ record WalIntegrity(
     private static final Duration CHECK_AGAIN = Duration.ofSeconds(3);
     private static final Duration VERIFY_AGAIN = Duration.ofSeconds(15);
     private static final int RESTARTS_BEFORE_CLONE = 2;
+    private static final Duration VERIFIED_FOR = Duration.ofSeconds(1);
     private static final int CRASHES = 3;
 
     WalIntegrity outdated() {
@@ -122,15 +123,18 @@ record WalIntegrity(
     /**
      * Whether a stopped primary may be started. Crash recovery ends silently at the first unreadable record, and the server would then write
      * other WAL at positions that its standbys have acknowledged.
+     *
+     * @param now whether nothing else is waited for; members that were down at an earlier check are asked again then
      */
-    static boolean mayStartPrimary(Turn turn, Assignment.Lead goal) {
+    static boolean mayStartPrimary(Turn turn, Assignment.Lead goal, boolean now) {
         var wal = turn.server.storage().wal();
-        if (goal.mayInitialize()
-                || goal.restored().isPresent()
-                || (wal.checkedNanos.isPresent() && wal.damage.isEmpty())) {
+        var isChecked = wal.checkedNanos
+                .filter(at -> !now || !turn.hasCome(at + VERIFIED_FOR.toNanos()))
+                .isPresent();
+        if (goal.mayInitialize() || goal.restored().isPresent() || (isChecked && wal.damage.isEmpty())) {
             return true;
         }
-        if (turn.duty.side().isEmpty() && isCheckDue(turn, VERIFY_AGAIN)) {
+        if (turn.duty.side().isEmpty() && (wal.damage.isEmpty() || isCheckDue(turn, VERIFY_AGAIN))) {
             set(turn, new WalIntegrity(wal.damage, true, wal.checkedNanos, false, 0));
             turn.serve(new ServerWork.VerifyWal(others(turn)));
         }
@@ -196,7 +200,8 @@ record WalIntegrity(
                 .failure()
                 .filter(error ->
                         ServerLog.isQuoted(error) && server.data().orElseThrow().standby())
-                .filter(_ -> turn.repair.failures() >= CRASHES
+                .filter(_ -> server.crashed()
+                        && turn.repair.failures() >= CRASHES
                         && Shortages.of(server.seen()).isEmpty())
                 .map("recovery keeps failing; PostgreSQL: %s"::formatted);
     }

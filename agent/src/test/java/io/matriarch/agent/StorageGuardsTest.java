@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
@@ -96,6 +99,31 @@ class StorageGuardsTest {
         assertThat(world.told(lead(1)).runs(Duration.ofMinutes(1)).works()).isEmpty();
         assertThat(storage(world).damage()).contains(DAMAGE);
         assertThat(world.told(leadNotBefore(2, 950)).settles().works()).containsSubsequence("StartAlone", "Promote");
+    }
+
+    @Test
+    void asksTheMembersAgainAfterWaitingForTheLeaderKey() {
+        var world = new AgentWorld().stopped(directory(false, false));
+        world.etcdAnswers = false;
+        world.told(lead(1)).runs(Duration.ofSeconds(30));
+
+        world.wal = new WalStorage.Check.Damaged(DAMAGE);
+        world.etcdAnswers = true;
+
+        assertThat(world.runs(Duration.ofSeconds(5)).works()).doesNotContain("StartPrimary");
+        assertThat(storage(world).damage()).contains(DAMAGE);
+    }
+
+    @Test
+    void aCascadingStandbyIsComparedWithTheLeader() {
+        var relay = new Assignment.Relay(InstanceId.parse("pg-test-3"), new NodeAddress("10.0.0.3"));
+
+        var world =
+                diverged(true).told(((Assignment.Follow) follow(2)).by(relay)).settles();
+
+        assertThat(world.actions)
+                .anyMatch(action -> action instanceof Action.Serve(var _, ServerWork.AssessDiscard work)
+                        && work.upstream().equals(AgentWorld.UPSTREAM));
     }
 
     @Test

@@ -84,8 +84,11 @@ public final class Assignments {
                 .map(leader -> new RecordedHistory(leader.timeline(), leader.begins()));
     }
 
+    /** A major upgrade records its primary's timeline before that is promoted. */
     private Optional<RecordedHistory> promotion() {
-        return history().filter(history -> history.reliedOn().isPresent());
+        return history()
+                .filter(history ->
+                        history.timeline().value() > 1 && state.majorUpgrade().isEmpty());
     }
 
     /** A restore gives up all that the other members have, and may reuse their timeline ID. */

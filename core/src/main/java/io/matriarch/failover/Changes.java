@@ -3,6 +3,7 @@ package io.matriarch.failover;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.WalPosition;
 import java.time.Instant;
 import java.util.Optional;
@@ -33,8 +34,9 @@ public record Changes(
                 .position()
                 .filter(end -> isProgress(lastEnd, end))
                 .map(_ -> at);
-        var sameHealth =
-                previous.filter(last -> last.ailment().equals(next.ailment())).isPresent();
+        var sameHealth = previous.filter(
+                        last -> last.ailment().equals(next.ailment()) && isDamaged(last) == isDamaged(next))
+                .isPresent();
         return new Changes(
                 moved.or(() -> walAt),
                 sameHealth ? healthAt : Optional.of(at),
@@ -76,5 +78,9 @@ public record Changes(
 
     Changes fenced() {
         return new Changes(walAt, healthAt, true, highest);
+    }
+
+    private static boolean isDamaged(AgentReport report) {
+        return report.storage().flatMap(StorageReport::damage).isPresent();
     }
 }

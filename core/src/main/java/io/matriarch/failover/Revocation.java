@@ -182,7 +182,7 @@ final class Revocation implements FailoverRule {
         var hearing = standbys.witnesses(true);
         hearing.forEach(
                 standby -> said.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), Testimony.LIVES));
-        var settled = isHung() || isGone(gone);
+        var settled = isHung() || isGone(gone) || wasReplacedByDamagedStandby();
         standbys.witnesses(false)
                 .forEach(standby -> said.add(cutOff(standby), settled ? Testimony.CUT_OFF : Testimony.NOTHING));
         if (!hearing.isEmpty()) {
@@ -217,6 +217,13 @@ final class Revocation implements FailoverRule {
         return !standbys.isProbedAs(HostProbe.Result.ACCEPTED)
                 && (standbys.isProbedAs(HostProbe.Result.REFUSED)
                         || (!gone.hostAnswers() && standbys.isProbedAs(HostProbe.Result.NO_ANSWER)));
+    }
+
+    /** Its failure was established for that attempt, and detached standbys no longer probe its host. */
+    private boolean wasReplacedByDamagedStandby() {
+        return LastResorts.triedInVain(state).stream()
+                .anyMatch(
+                        id -> !id.equals(leader.instance()) && trust.damage(id).isPresent());
     }
 
     private boolean isHung() {
@@ -278,7 +285,7 @@ final class Revocation implements FailoverRule {
     private Assessment refuse(List<Evidence> evidence) {
         return new Assessment.Refuse(
                 "too-few-pledges",
-                "no standby is eligible for promotion: " + standbys.arithmetic(),
+                "no standby is eligible for promotion: " + standbys.arithmetic() + standbys.remedy(),
                 evidence,
                 List.of());
     }

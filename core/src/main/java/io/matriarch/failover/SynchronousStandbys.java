@@ -69,10 +69,15 @@ final class SynchronousStandbys {
                 .map(id -> "%s does not count (%s)"
                         .formatted(id, trust.objection(id).orElseThrow()))
                 .toList();
-        return others.isEmpty()
-                ? arithmetic(counting)
-                : "%s; %s. An acknowledged commit may be in WAL that no reachable standby can read: bring back %s, or accept the loss with `matriarch failover %s --force`"
-                        .formatted(arithmetic(counting), String.join("; ", others), leader.instance(), state.name());
+        return others.isEmpty() ? arithmetic(counting) : arithmetic(counting) + "; " + String.join("; ", others);
+    }
+
+    /** Follows {@link #arithmetic} where only damaged WAL prevents a failover; empty otherwise. */
+    String remedy() {
+        return canBeDetached() && revocable().isEmpty()
+                ? ". An acknowledged commit may be in WAL that no reachable standby can read: bring back %s, or accept the loss with `matriarch failover %s --force`"
+                        .formatted(leader.instance(), state.name())
+                : "";
     }
 
     private String arithmetic(SortedSet<InstanceId> reachable) {

@@ -119,7 +119,7 @@ final class Comparison {
         }
         LOG.warn("{}", survey.damage().get());
         if (fit instanceof Fit.CanStream) {
-            return survey.wasStandby()
+            return survey.wasStandby() && !survey.run().skipsRecords()
                     ? ifWalIsKept(survey.run().end(), leader, theirs, history)
                     : new Fit.OtherFork(survey.run().end(), ours.end());
         }
@@ -170,12 +170,16 @@ final class Comparison {
         if (answer instanceof Sql.Answer.TimedOut || answer instanceof Sql.Answer.Unreachable) {
             return new Fit.Unknown(answer.problem());
         }
-        return answer instanceof Sql.Answer.Value<ByteBuffer>(var bytes)
-                        && bytes.hasRemaining()
-                        && !bytes.equals(piece.get().bytes())
-                        && !wal.isDamagedBefore(same.orElseThrow())
-                ? Fitness.forked(ours, theirs)
-                : fit;
+        if (!(answer instanceof Sql.Answer.Value<ByteBuffer>(var bytes))
+                || !bytes.hasRemaining()
+                || bytes.equals(piece.get().bytes())) {
+            return fit;
+        }
+        return new WalDifference(home, piece.get(), bytes, inspection.control().segmentBytes())
+                .isFork(leader, theirs.history().current())
+                .map(isFork -> isFork ? Fitness.forked(ours, theirs) : fit)
+                .orElseGet(() -> new Fit.Unknown(
+                        "cannot fetch the WAL segment " + piece.get().file()));
     }
 
     /**

@@ -255,7 +255,7 @@ public final class LocalPostgres implements PostgresServer {
             installation.forgetSocketLock(settings);
             installation.forgetUndoneAlterations();
             slots.beforeStart(role instanceof StartAs.Standby);
-            new WalFiles(home.data()).extendTruncated(inspection.control().segmentBytes());
+            new WalFiles(home.data()).extendTruncated(inspection.control());
             histories.dropUnusedPlaceholders();
             answered = false;
             endedOnPurpose = false;

@@ -9,6 +9,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.protocol.internal.WalPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -49,13 +50,17 @@ record LocalWalStorage(
     public WalStorage.Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
         try {
             var control = inspection.control();
-            new WalFiles(home.data()).extendTruncated(control.segmentBytes());
+            new WalFiles(home.data()).extendTruncated(control);
             if (replayed.isPresent() && target.isPresent()) {
-                return repair(control, replayed.get(), target.get(), members)
-                        .orElseGet(() -> damaged(
-                                replayed,
+                return repair(
+                        control,
+                        replayed.get(),
+                        target.get(),
+                        members,
+                        end -> damaged(
+                                Optional.of(end),
                                 "WAL is readable only up to %s, and no reachable member has the next record"
-                                        .formatted(replayed.get())));
+                                        .formatted(end)));
             }
             if (replayed.isEmpty() && recovery.hasAdvanced()) {
                 return new WalStorage.Check.Readable();
@@ -65,56 +70,69 @@ record LocalWalStorage(
                 return new WalStorage.Check.Readable();
             }
             // With the end of its WAL lost, another standby's copy would only hide that it may have acknowledged more.
-            var repaired = survey.lost().isEmpty()
-                            && !survey.run().covers(survey.end())
-                            && survey.last().isAtLeast(survey.end())
-                    ? repair(control, survey.run().end(), survey.end(), members)
-                    : Optional.<WalStorage.Check>empty();
-            return repaired.orElseGet(() -> damaged(replayed, survey.damage().orElseThrow()));
+            var isRepairable = survey.lost().isEmpty()
+                    && !survey.run().covers(survey.end())
+                    && survey.last().isAtLeast(survey.end());
+            var damaged = damaged(replayed, survey.damage().orElseThrow());
+            return isRepairable ? repair(control, survey.run().end(), survey.end(), members, _ -> damaged) : damaged;
         } catch (IOException e) {
             return damaged(replayed, "cannot read or repair pg_wal: " + e);
         }
     }
 
-    /** Empty if the record at {@code from} stays unreadable. */
-    private Optional<WalStorage.Check> repair(ControlFile control, Lsn from, Lsn target, List<Upstream> members)
+    /**
+     * Repairs the first unreadable record within a segment's length of {@code from}: recovery reads ahead, and can stop before it.
+     *
+     * @param unrepaired the result if the record at that position stays unreadable
+     */
+    private WalStorage.Check repair(
+            ControlFile control,
+            Lsn from,
+            Lsn target,
+            List<Upstream> members,
+            Function<Lsn, WalStorage.Check> unrepaired)
             throws IOException {
-        var found = examine(control, from, target);
-        if (found.isPresent()) {
-            return found;
+        var horizon = target.min(new Lsn(from.value() + control.segmentBytes()));
+        var run = new WalFiles(home.data()).read(control, from, horizon);
+        if (run.end().isAtLeast(horizon)) {
+            return new WalStorage.Check.Readable();
+        }
+        if (run.skipsRecords()) {
+            return damaged(Optional.of(from), "the WAL page at %s has a wrong timeline ID".formatted(run.split()));
+        }
+        if (run.covers(target)) {
+            return new WalStorage.Check.EndsInRecord(run.end());
         }
         var ours = new Fitness.Past(control.system(), wal.history(), target);
         var poll = new MemberPoll(members, comparison, waiting.deadline(FOR_REPAIR));
         for (var answer = poll.next(); answer.isPresent(); answer = poll.next()) {
-            var member = answer.get().member();
-            var limit = Fitness.commonEnd(ours, answer.get().past());
-            if (from.isAtLeast(limit)) {
-                continue;
+            copy(answer.get(), ours, control, run.end());
+            var next = firstRecord(control, run.end());
+            if (!next.end().equals(run.end())) {
+                return new WalStorage.Check.Readable();
             }
-            try (var source = comparison.historyOf(member)) {
-                new WalPatch(home, files, control, ours.history())
-                        .copy(source, answer.get().past().history(), from, limit, waiting.deadline(DOWNLOAD))
-                        .ifPresent(end -> LOG.warn(
-                                "replaced unreadable WAL from {} to {} by the copy on {}{}",
-                                from,
-                                end,
-                                member.instance(),
-                                quotation()));
-            }
-            found = examine(control, from, target);
-            if (found.isPresent()) {
-                return found;
+            if (next.covers(target)) {
+                return new WalStorage.Check.EndsInRecord(run.end());
             }
         }
-        return Optional.empty();
+        return unrepaired.apply(run.end());
     }
 
-    private Optional<WalStorage.Check> examine(ControlFile control, Lsn from, Lsn target) throws IOException {
-        var run = firstRecord(control, from);
-        if (from.isAtLeast(target) || !run.end().equals(from)) {
-            return Optional.of(new WalStorage.Check.Readable());
+    private void copy(MemberPoll.Answer other, Fitness.Past ours, ControlFile control, Lsn from) throws IOException {
+        var limit = Fitness.commonEnd(ours, other.past());
+        if (from.isAtLeast(limit)) {
+            return;
         }
-        return run.covers(target) ? Optional.of(new WalStorage.Check.EndsInRecord(from)) : Optional.empty();
+        try (var source = comparison.historyOf(other.member())) {
+            new WalPatch(home, files, control, ours.history())
+                    .copy(source, other.past().history(), from, limit, waiting.deadline(DOWNLOAD))
+                    .ifPresent(end -> LOG.warn(
+                            "replaced unreadable WAL from {} to {} by the copy on {}{}",
+                            from,
+                            end,
+                            other.member().instance(),
+                            quotation()));
+        }
     }
 
     private WalRecords.Run firstRecord(ControlFile control, Lsn start) throws IOException {
@@ -131,10 +149,11 @@ record LocalWalStorage(
 
     @Override
     public WalStorage.Check verify(List<Upstream> members) {
-        var poll = new MemberPoll(members, comparison, waiting.deadline(BEFORE_START));
+
         try {
             var survey = wal.survey();
             var history = wal.history();
+            var poll = new MemberPoll(members, comparison, waiting.deadline(BEFORE_START));
             var damage = survey.damage()
                     .or(() -> Stream.generate(poll::next)
                             .takeWhile(Optional::isPresent)
@@ -166,11 +185,20 @@ record LocalWalStorage(
             if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs))) {
                 return new WalStorage.Discard.Unknown(upstream.instance() + ": " + answer.problem());
             }
+            return assess(source, theirs, recorded);
+        }
+    }
+
+    private WalStorage.Discard assess(LeaderHistory source, Fitness.Past theirs, Optional<RecordedHistory> recorded) {
+        try {
             var survey = wal.survey();
             var control = survey.control();
             var ours = new Fitness.Past(control.system(), wal.history(), survey.end(), survey.wasStandby());
             var fit = comparison.unlessForked(Fitness.of(ours, theirs), ours, theirs, source);
-            var discard = DiscardRule.assess(fit, ours, theirs, recorded, start -> firstRecordEnd(control, start));
+            var applicable = fit instanceof Fit.OtherFork && isOfAnotherPromotion(ours, theirs, source, control)
+                    ? Optional.<RecordedHistory>empty()
+                    : recorded;
+            var discard = DiscardRule.assess(fit, ours, theirs, applicable, start -> firstRecordEnd(control, start));
             return discard instanceof WalStorage.Discard.Known(var discarded, var _)
                     ? new WalStorage.Discard.Known(
                             fit instanceof Fit.Diverged && discarded.isPresent()
@@ -179,8 +207,37 @@ record LocalWalStorage(
                             survey.damage())
                     : discard;
         } catch (IOException e) {
-            return new WalStorage.Discard.Known(Optional.empty(), Optional.of("cannot read pg_wal: " + e));
+            return new WalStorage.Discard.Known(
+                    wal.lastNoted(theirs.system()).flatMap(end -> discardedUpTo(end, theirs, recorded)),
+                    Optional.of("cannot read pg_wal: " + e));
         }
+    }
+
+    /** A promotion by hand can take the primary's timeline ID at the same position. Then even the first records differ. */
+    private boolean isOfAnotherPromotion(
+            Fitness.Past ours, Fitness.Past theirs, LeaderHistory source, ControlFile control) throws IOException {
+        var first = firstRecordEnd(control, ours.history().begin())
+                .filter(_ -> ours.history().equals(theirs.history()));
+        return first.isPresent()
+                && comparison.unlessForked(
+                                new Fit.CanStream(),
+                                new Fitness.Past(ours.system(), ours.history(), first.get()),
+                                theirs,
+                                source)
+                        instanceof Fit.OtherFork;
+    }
+
+    /** By the noted position alone, on the assumption that it came there by the upstream's history. */
+    private static Optional<DiscardedWal> discardedUpTo(
+            WalPosition end, Fitness.Past theirs, Optional<RecordedHistory> recorded) {
+        var earlier = theirs.history().ancestors().stream()
+                .filter(ancestor -> ancestor.timeline().compareTo(end.timeline()) < 0)
+                .toList();
+        var ours = new Fitness.Past(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
+        return DiscardRule.assess(Fitness.of(ours, theirs), ours, theirs, recorded, _ -> Optional.empty())
+                        instanceof WalStorage.Discard.Known known
+                ? known.wal()
+                : Optional.empty();
     }
 
     private Optional<Lsn> firstRecordEnd(ControlFile control, Lsn start) {

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.WalPosition;
 import io.matriarch.runtime.Deadline;
@@ -28,7 +29,6 @@ final class OwnWal {
     /** Long enough for the steps before one rewind to share a reading. */
     private static final Duration SURVEY_HOLDS = Duration.ofSeconds(2);
 
-    private static final long NEAR_BYTES = 64 << 10;
     private static final Duration REHEARSAL = Duration.ofMillis(200);
 
     private final Path data;
@@ -242,18 +242,8 @@ final class OwnWal {
         return postmaster.running().isEmpty();
     }
 
-    /** Whether a record shortly before {@code end} is unreadable, so that these bytes prove nothing about a fork. */
-    boolean isDamagedBefore(Lsn end) throws IOException {
-        var control = inspection.control();
-        var segment = (end.value() - 1) / control.segmentBytes();
-        var start = new Lsn(Math.max(segment * control.segmentBytes(), end.value() - NEAR_BYTES));
-        try (var pages = new WalPages(data.resolve("pg_wal"), history(), control)) {
-            return pages.at(end.value() - 1).isEmpty()
-                    || new WalRecords(pages)
-                            .endAfter(start, waiting.deadline(LONGEST_SCAN))
-                            .filter(last -> !last.isAtLeast(end))
-                            .isPresent();
-        }
+    Optional<WalPosition> lastNoted(SystemIdentifier system) {
+        return mark.of(system);
     }
 
     /** The last bytes before a position; empty when they are not there any more. */

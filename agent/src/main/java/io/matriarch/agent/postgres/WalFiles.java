@@ -67,11 +67,14 @@ final class WalFiles {
         }
     }
 
-    /** Fills truncated segments up with zeros. A WAL receiver writes into such a file, and recovery then cannot read its last page. */
-    void extendTruncated(long segmentBytes) throws IOException {
+    /** Fills the truncated segments that recovery needs up with zeros. A WAL receiver writes into such a file, and recovery then cannot read its last page. */
+    void extendTruncated(ControlFile control) throws IOException {
+        var segmentBytes = control.segmentBytes();
+        var first = recoveryStart(data, control).value() / segmentBytes;
         var directory = data.resolve("pg_wal");
         for (var name : segmentsIn(directory, segmentBytes).keySet()) {
-            if (directory.resolve(name).toFile().length() < segmentBytes) {
+            if (segmentOf(name, segmentBytes).orElseThrow() >= first
+                    && directory.resolve(name).toFile().length() < segmentBytes) {
                 try (var file = FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE)) {
                     file.write(ByteBuffer.allocate(1), segmentBytes - 1);
                 } catch (NoSuchFileException recycled) {

@@ -43,6 +43,7 @@ final class WalPages implements AutoCloseable {
     private long segment = -1;
     private Optional<Page> last = Optional.empty();
     private int magic;
+    private boolean unknownTimeline;
 
     WalPages(Path directory, Timeline timeline, long segmentBytes) {
         this(directory, _ -> timeline, Optional.empty(), segmentBytes);
@@ -73,9 +74,21 @@ final class WalPages implements AutoCloseable {
             return (bytes.getShort(FLAGS) & BEGINS_CONTINUED) == 0 ? 0 : bytes.getInt(CONTINUED_BYTES);
         }
 
+        /** Where the first record begins; empty if the whole page continues an earlier one. */
+        Optional<Long> firstRecord() {
+            return Optional.of(headerBytes + WalEnd.aligned(continuedBytes()))
+                    .filter(offset -> offset < WalEnd.PAGE_BYTES)
+                    .map(offset -> position + offset);
+        }
+
         boolean beginsAnew() {
             return (bytes.getShort(FLAGS) & BEGINS_ANEW) != 0;
         }
+    }
+
+    /** Whether a page was rejected for its timeline ID. */
+    boolean sawUnknownTimeline() {
+        return unknownTimeline;
     }
 
     long segmentBytes() {
@@ -114,10 +127,12 @@ final class WalPages implements AutoCloseable {
         var bytes = page.bytes();
         var flags = bytes.getShort(FLAGS);
         var isFirst = page.position() % segmentBytes == 0;
+        var isKnown = bytes.getInt(TIMELINE) > 0
+                && bytes.getInt(TIMELINE) <= timelines.apply(segment).value();
+        unknownTimeline |= !isKnown;
         return (flags & ~ALL_FLAGS) == 0
                 && ((flags & LONG_HEADER) != 0) == isFirst
-                && bytes.getInt(TIMELINE) > 0
-                && bytes.getInt(TIMELINE) <= timelines.apply(segment).value()
+                && isKnown
                 && (!isFirst
                         || (bytes.getLong(SYSTEM)
                                         == new BigInteger(system.orElseThrow().value()).longValue()

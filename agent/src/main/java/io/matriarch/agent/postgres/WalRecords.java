@@ -95,8 +95,10 @@ final class WalRecords {
      *
      * @param end of the last whole one
      * @param split the last page boundary inside the record after it, as far as its pages are there; {@code end} if there is none
+     * @param skipsRecords whether it ends at a page with a wrong timeline ID. Recovery drops the records that it has read by then and goes on
+     *     after them, so that server must not get past this place
      */
-    record Run(Lsn end, Lsn split) {
+    record Run(Lsn end, Lsn split, boolean skipsRecords) {
         /** Whether every record that ends at or before {@code position} is whole. */
         boolean covers(Lsn position) {
             return end.isAtLeast(position) || (WalPosition.maySplitRecord(position) && split.isAtLeast(position));
@@ -118,11 +120,12 @@ final class WalRecords {
                 }
                 case Found.GivenUp(var page) -> position = page;
                 case Found.Nothing() -> {
-                    return new Run(end, new Lsn(lastSplit(record, previous).orElse(position)));
+                    return new Run(
+                            end, new Lsn(lastSplit(record, previous).orElse(position)), pages.sawUnknownTimeline());
                 }
             }
         }
-        return new Run(end, end);
+        return new Run(end, end, false);
     }
 
     private Optional<Long> lastSplit(long start, long previous) throws IOException {

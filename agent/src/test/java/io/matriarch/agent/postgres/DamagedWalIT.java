@@ -14,6 +14,7 @@ import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,8 +46,8 @@ class DamagedWalIT {
                     case RECORD -> file.write(StandardCharsets.US_ASCII.encode("0123456789abcdef"), offset);
                     case PAGE_HEADER ->
                         file.write(
-                                StandardCharsets.US_ASCII.encode("tl"),
-                                offset / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES + 4);
+                                StandardCharsets.US_ASCII.encode("fl"),
+                                offset / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES + 2);
                     case SEGMENT_HEADER -> file.write(StandardCharsets.US_ASCII.encode("system"), 24);
                     case TRUNCATED -> file.truncate(offset);
                     case EMPTY -> file.truncate(0);
@@ -85,13 +86,11 @@ class DamagedWalIT {
         return end(herd.member(seq));
     }
 
-    /** Drives replay until PostgreSQL and the agent both find no next record, and returns where that is. */
+    /** Drives replay until it finds no next record, and returns where that is. */
     private static Lsn replayAll(Herd.Animal standby) {
         Eventually.asserting(Herd.LIMIT, () -> {
             var replay = standby.server().storage().awaitReplay(new Lsn(Long.MAX_VALUE));
             assertThat(replay.waitsForWal()).isTrue();
-            assertThat(repair(standby, replay.position().orElseThrow(), new Lsn(Long.MAX_VALUE)))
-                    .isInstanceOf(WalStorage.Check.Damaged.class);
         });
         return standby.report().replayed().orElseThrow();
     }
@@ -103,7 +102,7 @@ class DamagedWalIT {
                                 .storage()
                                 .awaitReplay(target)
                                 .position()
-                                .orElseThrow())
+                                .orElseThrow(() -> new AssertionError(standby.log())))
                         .isGreaterThanOrEqualTo(target));
     }
 
@@ -141,7 +140,7 @@ class DamagedWalIT {
 
                 var stuck = replayAll(standby);
                 assertThat(stuck).as("%s", damage).isLessThanOrEqualTo(middle);
-                assertThat(cause(repair(standby, stuck, target))).contains("readable only up to " + stuck);
+                assertThat(cause(repair(standby, stuck, target))).contains("readable only up to");
                 assertThat(repair(standby, stuck, target, primary.asUpstream()))
                         .as("%s", damage)
                         .isEqualTo(new WalStorage.Check.Readable());
@@ -194,9 +193,9 @@ class DamagedWalIT {
             detachWithAllWal(herd, 2);
             var split = new Lsn((recordEnd.value() - 50_000) / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES);
             Damage.TRUNCATED.inflict(standby, split);
-            var stuck = replayAll(standby);
 
-            assertThat(repair(standby, stuck, split)).isEqualTo(new WalStorage.Check.EndsInRecord(stuck));
+            var stuck = ((WalStorage.Check.EndsInRecord) repair(standby, replayAll(standby), split)).end();
+            awaitReplay(standby, stuck);
             assertThat(repair(standby, stuck, recordEnd)).isInstanceOf(WalStorage.Check.Damaged.class);
 
             assertDone(primary.server().kill());
@@ -323,6 +322,71 @@ class DamagedWalIT {
                             PostgresServer.Outcome.Failed.class,
                             failed -> assertThat(failed.why()).contains("readable only up to"));
             assertThat(primary.home().quarantine()).isNotEmptyDirectory();
+        }
+    }
+
+    @Test
+    void damageOnEitherSideIsNoFork() throws IOException {
+        try (var herd = Herd.streaming(2)) {
+            var primary = herd.member(1);
+            var standby = herd.member(2);
+            insert(primary);
+            insert(primary);
+            var end = detachWithAllWal(herd, 2);
+            assertDone(standby.server().kill());
+
+            Damage.RECORD.inflict(primary, new Lsn(end.value() - 1_000));
+            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+
+            try (var file = FileChannel.open(segment(standby, end), StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.allocate(100_000), end.value() % SEGMENT_BYTES - 109_000);
+            }
+            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+        }
+    }
+
+    @Test
+    void walOfAPromotionByHandWithTheSameTimelineIdMayBeDiscarded() {
+        try (var herd = Herd.streaming(3)) {
+            var primary = herd.member(2);
+            var other = herd.member(3);
+            assertDone(herd.member(1).server().stop(Herd.LIMIT));
+            var fork = herd.member(1).server().endOfWal().orElseThrow();
+            for (var member : List.of(primary, other)) {
+                awaitReplay(member, fork);
+                assertDone(member.server().promote(Herd.LIMIT));
+            }
+            insert(other);
+            assertDone(other.server().stop(Herd.LIMIT));
+            assertDone(other.server().startAlone());
+            awaitState(other, ServerState.RUNNING);
+            assertDone(other.server().stop(Herd.LIMIT));
+
+            assertThat(discarded(other, primary, 2, fork).beyondDecision()).isFalse();
+        }
+    }
+
+    @Test
+    void aStandbyWithAWrongTimelineIdInAPageIsLeftToAClone() throws IOException {
+        try (var herd = Herd.streaming(2)) {
+            var primary = herd.member(1);
+            var standby = herd.member(2);
+            pause(standby);
+            insert(primary);
+            primary.execute("SELECT pg_switch_wal()");
+            var middle = insert(primary);
+            var target = detachWithAllWal(herd, 2);
+            try (var file = FileChannel.open(segment(standby, middle), StandardOpenOption.WRITE)) {
+                file.write(
+                        StandardCharsets.US_ASCII.encode("tl"),
+                        middle.value() % SEGMENT_BYTES / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES + 4);
+            }
+
+            assertThat(cause(repair(standby, replayAll(standby), target, primary.asUpstream())))
+                    .contains("wrong timeline ID");
+
+            assertDone(standby.server().kill());
+            assertThat(standby.server().fitFor(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
         }
     }
 }

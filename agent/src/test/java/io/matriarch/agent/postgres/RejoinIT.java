@@ -140,7 +140,7 @@ class RejoinIT {
             Herd.assertDone(herd.member(2).server().promote(Herd.LIMIT));
             Files.write(former.home().data().resolve("pg_wal").resolve(redo), new byte[16 << 20]);
 
-            assertThat(former.server().fitFor(herd.member(2).asUpstream())).isEqualTo(new Fit.Untold(false));
+            assertThat(former.server().fitFor(herd.member(2).asUpstream())).isInstanceOf(Fit.OtherFork.class);
             assertThat(former.server().rewindTo(herd.member(2).asUpstream())).isInstanceOf(Outcome.Failed.class);
             assertThat(former.home().quarantine()).isNotEmptyDirectory();
         }

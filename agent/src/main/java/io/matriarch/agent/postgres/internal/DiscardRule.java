@@ -33,7 +33,7 @@ public final class DiscardRule {
                             || hasLostOwnWal(ours, theirs, history))
                     .isPresent();
             return beyond && theirs.receives()
-                    ? new WalStorage.Discard.Unknown("the upstream is a standby that lacks WAL of the primary")
+                    ? new WalStorage.Discard.Unknown("the leader has not been promoted")
                     : new WalStorage.Discard.Known(
                             Optional.of(new DiscardedWal(
                                     timelineAfter(fork, ours.history()),
@@ -49,8 +49,7 @@ public final class DiscardRule {
                 new WalStorage.Discard.Known(Optional.empty(), Optional.empty());
             case Fit.Diverged(var fork, var _) -> diverged.apply(fork);
             case Fit.OtherFork(var fork, var _) -> diverged.apply(fork);
-            case Fit.Ahead(var there, var _) ->
-                new WalStorage.Discard.Unknown("the upstream is a standby whose WAL ends earlier, at " + there);
+            case Fit.Ahead(var there, var _) -> diverged.apply(there);
             case Fit.Foreign(var system) ->
                 new WalStorage.Discard.Unknown("the upstream has a different system identifier: " + system);
             case Fit.Unknown(var why) -> new WalStorage.Discard.Unknown(why);
