@@ -110,7 +110,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                             + " quorum, quorum-cascade, quorum-moments or quorum-swarm (single-fault, cascade, moments and swarm"
                             + " with pg_rpo 0); unusual or quorum-unusual (rare faults that no other profile uses); busy or"
                             + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen);"
-                            + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide); a fault"
+                            + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide);"
+                            + " storage or async-storage (disks damage or lose WAL); a fault"
                             + " area such as network; or a single fault such as host-crashed.")
     private @Nullable String profile;
 
@@ -182,7 +183,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
 
     @Option(
             names = "--gate",
-            description = "Run the checks required before merging a change: 5,000 seeds and the regression plans.")
+            description = "Run the checks required before merging a change: fixed seeds and the regression plans.")
     private boolean gate;
 
     @Option(names = "--dictate", hidden = true)

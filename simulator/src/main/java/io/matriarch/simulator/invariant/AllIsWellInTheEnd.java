@@ -153,7 +153,7 @@ final class AllIsWellInTheEnd implements Checker {
     @Override
     public void end(long atNanos, Truth truth) {
         if (isSettled(atNanos)) {
-            var state = scene.journal().orElseThrow();
+            var state = scene.forks().recorded().or(scene::journal).orElseThrow();
             var complaints = new ArrayList<String>();
             state.leader().ifPresent(leader -> {
                 ofTheTimeline(leader, truth, complaints);

@@ -4,6 +4,7 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
@@ -102,6 +103,12 @@ final class CopiesAreTheLastResort implements Checker {
                 var directory = directories.get(instance);
                 directory.hopeless = true;
                 directory.comparedNanos = atNanos;
+            }
+            case WorkEnded(var instance, ServerWork.RepairWal _, WorkResult.WalChecked(WalStorage.Check.Damaged _))
+            when directories.containsKey(instance) -> {
+                // No member has the record, and a restart has not brought it either.
+                var directory = directories.get(instance);
+                directory.hopeless |= directory.ends > 0;
             }
             case AgentEnded(var instance, var _)
             when directories.containsKey(instance) -> {

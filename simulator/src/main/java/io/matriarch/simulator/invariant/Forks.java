@@ -1,8 +1,12 @@
 package io.matriarch.simulator.invariant;
 
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.simulator.history.Happening;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices when journal and decision log have both gone on from the same stored state: an orchestrator without etcd records what it sees while
@@ -16,6 +20,7 @@ final class Forks {
     private int copies;
     private boolean forked;
     private boolean byAgent;
+    private @Nullable ClusterState recorded;
 
     /** Takes notice of the history as it is written, before any checker. */
     void on(Happening happening) {
@@ -36,6 +41,13 @@ final class Forks {
     }
 
     private void onPersisted(ClusterEvent event) {
+        if (recorded == null && event instanceof ClusterRegistered registered) {
+            recorded = ClusterState.unknown(registered.cluster());
+        }
+        if (recorded != null) {
+            recorded = recorded.evolve(event);
+        }
+
         if (copies > 0) {
             copies--;
             unimported--;
@@ -55,5 +67,10 @@ final class Forks {
 
     boolean hasForked() {
         return forked;
+    }
+
+    /** After a fork, the state in the order of the journal, which is not the order in which the events were decided. */
+    Optional<ClusterState> recorded() {
+        return forked ? Optional.ofNullable(recorded) : Optional.empty();
     }
 }

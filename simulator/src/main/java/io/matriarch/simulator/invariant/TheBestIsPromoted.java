@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.node.NodeConnector.FenceOutcome;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -24,6 +25,8 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
@@ -414,7 +417,7 @@ final class TheBestIsPromoted implements Checker {
                             .hasSaid(
                                     orchestrator,
                                     verdict.instance(),
-                                    report -> position.equals(report.postgres().position()),
+                                    report -> position.equals(readableEnd(report)),
                                     decisions.certainNanos(),
                                     decidedNanos)) {
                 return Optional.of("%s is recorded with WAL up to %s, which differs from its last report"
@@ -422,5 +425,12 @@ final class TheBestIsPromoted implements Checker {
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<Lsn> readableEnd(AgentReport report) {
+        return report.storage()
+                .flatMap(StorageReport::damage)
+                .map(WalDamage::readable)
+                .orElseGet(report.postgres()::position);
     }
 }

@@ -71,6 +71,11 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
                     judge(atNanos, "is acknowledged");
                 }
             }
+            case Happening.WalLost lost
+            when lost.traceless() && last != null && !lost.from().isAtLeast(last.end()) ->
+                // The disk has taken back its acknowledgement. ReadableCommitsSurvive judges what becomes of that
+                // write.
+                last = null;
             case StandbysRecorded recorded -> onRecord(atNanos, recorded.record());
             case WorkBegun(var instance, ServerWork.Count count, var _) -> onCount(atNanos, instance, count);
             case BecameWritable(var instance, var _, var _, var _) -> {

@@ -127,7 +127,7 @@ class PlanFileTest {
                         "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
                                 + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
                                 + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
-                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
+                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
                                 + " postgres, node, network, etcd, orchestrator, operator, or the name of a fault",
                         "x.json: seed: '1.5': expected an integer",
                         "x.json: settings.pg_rto: '30': expected a duration such as 12.345s, 200ms or PT12.345S",

@@ -36,6 +36,10 @@ class ProfileTest {
             FaultKind.KEYS_DELETED,
             FaultKind.DATA_LOST,
             FaultKind.VOLUME_SWAPPED,
+            FaultKind.WAL_DAMAGED,
+            FaultKind.WAL_MISSING,
+            FaultKind.WAL_EMPTIED,
+            FaultKind.OLDER_COPY,
             FaultKind.CLUSTER_PROMOTED,
             FaultKind.UPSTREAM_CUT_OFF,
             FaultKind.UPSTREAM_CRASHED,
@@ -173,6 +177,14 @@ class ProfileTest {
                 kinds.add(FaultKind.CLUSTER_PROMOTED);
             } else if (profile.name().contains("no-orchestrator") || profile.style() == Profile.Style.HAND_OVER) {
                 kinds.addAll(COSTS_THE_LEADERSHIP);
+                Stream.of(FaultKind.values()).filter(FaultKind::isUnattended).forEach(kinds::add);
+            } else if (profile.style() == Profile.Style.STORAGE) {
+                kinds.addAll(COSTS_THE_LEADERSHIP);
+                kinds.addAll(EnumSet.of(
+                        FaultKind.REPLICATION_BROKEN,
+                        FaultKind.REPLAY_PAUSED,
+                        FaultKind.PAUSE,
+                        FaultKind.PARAMETERS_CHANGED));
                 Stream.of(FaultKind.values()).filter(FaultKind::isUnattended).forEach(kinds::add);
             }
             for (var seed = 1; seed <= 100; seed++) {

@@ -137,11 +137,14 @@ record WalChecks(AgentSide agent, Questions questions) {
         return switch (answer) {
             case Questions.Answer.None(var why) -> new WalStorage.Discard.Unknown(why);
             case Questions.Answer.Value(var peer) -> {
+                var theirs = peer.data().branch;
+                var isOfAnotherPromotion =
+                        theirs.history().equals(data.branch.history()) && theirs.origin() != data.branch.origin();
                 var discard = DiscardRule.assess(
                         Questions.compare(data, peer),
                         Questions.past(data),
                         Questions.past(peer),
-                        work.history(),
+                        work.history().filter(_ -> !isOfAnotherPromotion),
                         start -> Optional.of(new Lsn(start.value() + 1)));
                 yield discard instanceof WalStorage.Discard.Known(var wal, var _)
                         ? new WalStorage.Discard.Known(wal, damage(data))
