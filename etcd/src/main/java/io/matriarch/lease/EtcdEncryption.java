@@ -1,11 +1,19 @@
 package io.matriarch.lease;
 
 import io.grpc.netty.GrpcSslContexts;
+import io.matriarch.pem.internal.PemBlocks;
+import io.matriarch.pem.internal.PrivateKeys;
+import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.netty.handler.ssl.SslContext;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLException;
 
 /** TLS to etcd: its certificate is verified, with the host's name or address in it, and ours is shown where there is one. */
@@ -25,13 +33,27 @@ final class EtcdEncryption {
         access.identity()
                 .ifPresent(own -> part(
                         "the client certificate and its key",
-                        () -> context.keyManager(
-                                stream(own.certificates()), stream(own.key().value()))));
+                        () -> context.keyManager(PrivateKeys.read(own.key()), chain(own.certificates()))));
         try {
             return context.build();
         } catch (SSLException e) {
             throw new IllegalArgumentException("cannot set up TLS for etcd: " + e.getMessage(), e);
         }
+    }
+
+    /** Other blocks, such as the key, are skipped. */
+    private static List<X509Certificate> chain(String pem) {
+        var chain = new ArrayList<X509Certificate>();
+        try {
+            var factory = CertificateFactory.getInstance("X.509");
+            for (var der : PemBlocks.decode(pem, "CERTIFICATE")) {
+                chain.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
+            }
+        } catch (CertificateException damaged) {
+            throw new IllegalArgumentException("damaged certificate", damaged);
+        }
+        Require.that(!chain.isEmpty(), "no certificate in PEM format");
+        return chain;
     }
 
     private static void part(String what, Runnable use) {

@@ -25,14 +25,25 @@ public final class TestAuthority {
 
     /** Signs for a server on 127.0.0.1, or for a client of that name. */
     public Identity sign(String name) {
-        openssl("req", "-nodes", "-newkey", "rsa:2048")
-                .and("-subj", "/CN=" + name, "-keyout", key(name), "-out", file(name, "csr"))
+        return sign(name, "genpkey", "-algorithm", "RSA");
+    }
+
+    /** The same, with a key that this command of {@code openssl} generates. */
+    public Identity sign(String name, String command, String... options) {
+        openssl(command, "-out", key(name)).and(options).run();
+        openssl("req", "-new", "-subj", "/CN=" + name, "-key", key(name), "-out", file(name, "csr"))
                 .run();
         write(file(name, "ext"), "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n");
         openssl("x509", "-req", "-days", "1", "-CAcreateserial", "-CA", certificate("ca"), "-CAkey", key("ca"))
                 .and("-in", file(name, "csr"), "-extfile", file(name, "ext"), "-out", certificate(name))
                 .run();
         return new Identity(read(certificate(name)), new Secret(read(key(name))));
+    }
+
+    /** The key of a signed name, as this command of {@code openssl} writes it. */
+    public String convertKey(String name, String... command) {
+        openssl(command).and("-in", key(name), "-out", file(name, "converted")).run();
+        return read(file(name, "converted"));
     }
 
     /** In PEM. */

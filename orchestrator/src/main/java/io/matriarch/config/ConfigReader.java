@@ -11,6 +11,7 @@ import io.matriarch.config.MatriarchConfig.Monitoring;
 import io.matriarch.config.MatriarchConfig.Node;
 import io.matriarch.config.MatriarchConfig.Postgres;
 import io.matriarch.config.MatriarchConfig.Ssh;
+import io.matriarch.pem.internal.PrivateKeys;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
@@ -188,8 +189,7 @@ final class ConfigReader {
     private Path privateKey(String text) {
         var file = readableFile(text);
         try {
-            SettingReader.matching(
-                    Files.readString(file), "(?s).*-----BEGIN (?!ENCRYPTED)([A-Z]+ )?PRIVATE KEY-----.*");
+            PrivateKeys.read(new Secret(Files.readString(file)));
             return file;
         } catch (IOException unreadable) {
             throw new IllegalArgumentException("no text", unreadable);

@@ -1,10 +1,10 @@
 package io.matriarch.tls;
 
+import io.matriarch.pem.internal.PrivateKeys;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.Secret;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +14,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 
@@ -41,19 +36,7 @@ public final class Pem {
 
     /** The first unencrypted key: PKCS #8, or OpenSSL's traditional RSA and EC formats. */
     public static PrivateKey privateKey(Secret pem) {
-        try (var parser = new PEMParser(new StringReader(pem.value()))) {
-            for (var object = parser.readObject(); object != null; object = parser.readObject()) {
-                if ((object instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : object)
-                        instanceof PrivateKeyInfo key) {
-                    return new JcaPEMKeyConverter()
-                            .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
-                            .getPrivateKey(key);
-                }
-            }
-            throw new IllegalArgumentException("no unencrypted private key in PEM format");
-        } catch (IOException unreadable) {
-            throw new IllegalArgumentException("no unencrypted private key in PEM format", unreadable);
-        }
+        return PrivateKeys.read(pem);
     }
 
     public static String of(List<X509Certificate> certificates) {

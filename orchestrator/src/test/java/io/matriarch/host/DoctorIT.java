@@ -96,6 +96,33 @@ final class DoctorIT {
     }
 
     @Test
+    void namesAKeyFileThatCannotBeRead() throws Exception {
+        var sound = new TestAuthority(directory).sign("us").key().value();
+        var encrypted = output(
+                "openssl", "rsa", "-traditional", "-aes128", "-passout", "pass:secret", "-in", directory + "/us.key");
+        var lacksALine = sound.replaceFirst("\n.*\n-----END", "\n-----END");
+
+        for (var text :
+                List.of(encrypted, lacksALine, SshKeys.generate().privateKey().value())) {
+            assertThat(text).contains("PRIVATE KEY-----");
+            var key = Files.writeString(directory.resolve("unreadable.key"), text);
+            for (var prefix : List.of("etcd.", "tls.ca-")) {
+                var settings = "%1$scertificate-file = \"%2$s/ca.crt\", %1$skey-file = \"%3$s\""
+                        .formatted(prefix, directory, key);
+
+                assertThat(Hosts.problems(Doctor.check(options(settings), Clock.systemUTC())))
+                        .singleElement()
+                        .asString()
+                        .startsWith("ERROR configuration")
+                        .contains(
+                                prefix + "key-file",
+                                key.toString(),
+                                "expected a PEM file with an unencrypted private key");
+            }
+        }
+    }
+
+    @Test
     void reportsAFullEtcdAndARefusedLogin() throws IOException {
         try (var etcd = TestEtcd.single()) {
             var endpoints =

@@ -1,0 +1,5 @@
+/** Reads private keys in PEM for agent and orchestrator alike, so that both accept the same files. No I/O, and no API. Open {@code PrivateKeys} first. */
+@NullMarked
+package io.matriarch.pem.internal;
+
+import org.jspecify.annotations.NullMarked;
