@@ -57,7 +57,7 @@ record Around(
 
     /**
      * Whether a new agent has yet to confirm that the server left running is still the leader. Until then the sidecars keep their
-     * configuration: one without a leader has no databases, and PgBouncer would disconnect every client.
+     * configuration: one without a leader has no databases, and PgBouncer would serve no client.
      */
     private static boolean mayFindItselfLeading(AgentState state) {
         return state.pledge().isToLead()

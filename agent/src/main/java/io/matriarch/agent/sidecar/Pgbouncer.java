@@ -40,6 +40,9 @@ final class Pgbouncer {
 
     static final String OF_LEADER = "pgbouncer-leader";
 
+    static final String CONFIGURATION = "pgbouncer.ini";
+    static final String DATABASES = "[databases]";
+
     private static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
     /** Who belongs to one of these may see the statistics of PostgreSQL, and so those of its pooler. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
@@ -98,7 +101,7 @@ final class Pgbouncer {
         var files = new TreeMap<String, String>();
         var tls = new PoolerTls(config, pooler, home());
         files.putAll(tls.files());
-        files.put("pgbouncer.ini", configuration(port, server.flatMap(this::connection), tls.settings(server)));
+        files.put(CONFIGURATION, configuration(port, server.flatMap(this::connection), tls.settings(server)));
         files.put("users.txt", users());
         var leads = server.equals(situation.leader());
         files.put(
@@ -107,7 +110,7 @@ final class Pgbouncer {
         return new Sidecar(
                 name,
                 "pgbouncer",
-                List.of("pgbouncer", "pgbouncer.ini"),
+                List.of("pgbouncer", CONFIGURATION),
                 files,
                 List.of(),
                 new Reload.Console(socket(port), listenAddresses()),
@@ -143,7 +146,7 @@ final class Pgbouncer {
     private String configuration(int port, Optional<String> connection, Map<String, String> tls) {
         var lines = new ArrayList<String>();
         lines.add("; Written by Matriarch; changes made here are lost.");
-        lines.add("[databases]");
+        lines.add(DATABASES);
         connection.ifPresent(way -> databases().forEach(database -> lines.add(line(database, way))));
         lines.add("[users]");
         pooler.users().stream()

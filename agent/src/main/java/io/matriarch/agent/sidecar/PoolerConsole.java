@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.runtime.Deadline;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -33,7 +34,11 @@ final class PoolerConsole {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
 
     /** PAUSE answers when all transactions have ended, and holds without an answer too: one long transaction holds up nobody. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
 
     private final Path socket;
     private final Waiting waiting;
@@ -43,30 +48,21 @@ final class PoolerConsole {
         this.waiting = waiting;
     }
 
-    /** Gives the commands one after the other. That one changes nothing, for it is paused already, is no failure. */
+    /**
+     * Gives the commands one after the other. That one changes nothing, for it is paused already, is no failure.
+     *
+     * @param commands of which only the last may be {@code PAUSE}
+     * @throws SocketTimeoutException if it is unknown whether all have taken effect
+     */
     void tell(List<String> commands) throws IOException {
-        if (!converse(commands, new Table())) {
-            LOG.info("{} has not finished {} yet", socket, commands);
-        }
-    }
-
-    /** Sends the commands in one write, so that the agent cannot exit between them. */
-    void tellAtOnce(List<String> commands) throws IOException {
-        var messages = commands.stream().map(PoolerConsole::query).toList();
-        var all = ByteBuffer.allocate(
-                messages.stream().mapToInt(ByteBuffer::remaining).sum());
-        messages.forEach(all::put);
         try (var channel = connect()) {
-            var deadline = waiting.deadline(PATIENCE);
-            var ready = awaitReady(channel, deadline, new Table());
-            if (ready) {
-                send(channel, all.flip());
-            }
-            for (var left = commands.size(); ready && left > 0; left--) {
-                ready = awaitReady(channel, deadline, new Table());
-            }
-            if (!ready) {
-                throw new IOException("%s does not respond to %s".formatted(socket, commands));
+            for (var command : commands) {
+                send(channel, query(command));
+                if (!command.equals("PAUSE")) {
+                    answer(channel, command, COMMAND_TIMEOUT);
+                } else if (!awaitReady(channel, waiting.deadline(PAUSE_TIMEOUT), new Table())) {
+                    LOG.info("{} has not finished {} yet", socket, commands);
+                }
             }
         }
     }
@@ -74,29 +70,21 @@ final class PoolerConsole {
     /**
      * The answer to a question such as {@code SHOW POOLS}: rows, by the names of the columns.
      *
-     * @throws IOException also when there is none in time
+     * @throws SocketTimeoutException when there is none in time
      */
     List<SortedMap<String, String>> ask(String question) throws IOException {
-        var answer = new Table();
-        if (!converse(List.of(question), answer)) {
-            throw new IOException("%s does not respond to %s".formatted(socket, question));
+        try (var channel = connect()) {
+            send(channel, query(question));
+            return answer(channel, question, QUESTION_TIMEOUT).rows;
         }
-        return answer.rows;
     }
 
-    /** Whether all was answered in time. */
-    private boolean converse(List<String> commands, Table answer) throws IOException {
-        try (var channel = connect()) {
-            var deadline = waiting.deadline(PATIENCE);
-            var ready = awaitReady(channel, deadline, answer);
-            for (var command : commands) {
-                if (ready) {
-                    send(channel, query(command));
-                    ready = awaitReady(channel, deadline, answer);
-                }
-            }
-            return ready;
+    private Table answer(SocketChannel channel, String request, Duration timeout) throws IOException {
+        var answer = new Table();
+        if (!awaitReady(channel, waiting.deadline(timeout), answer)) {
+            throw new SocketTimeoutException("%s does not respond to %s".formatted(socket, request));
         }
+        return answer;
     }
 
     private SocketChannel connect() throws IOException {
@@ -104,6 +92,7 @@ final class PoolerConsole {
         try {
             channel.configureBlocking(false);
             send(channel, startup());
+            answer(channel, "a login", LOGIN_TIMEOUT);
             return channel;
         } catch (IOException failure) {
             channel.close();

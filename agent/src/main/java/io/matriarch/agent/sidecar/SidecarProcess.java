@@ -9,6 +9,7 @@ import io.matriarch.agent.sidecar.Sidecar.Reload;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -44,6 +46,9 @@ final class SidecarProcess {
     private static final int PROBE_PATIENCE_MILLIS = 2_000;
     /** Below the directory of a sidecar: files that its program has yet to accept. */
     private static final String CANDIDATE = "next";
+
+    /** In place of a fingerprint: the next agent has to reload the process, whichever configuration it wants. */
+    private static final String RELOADING = "reloading";
 
     private static final int PART_BYTES = 8 << 10;
     private static final int LAST_WORDS = 300;
@@ -115,7 +120,7 @@ final class SidecarProcess {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
             account.own(directory);
         }
-        for (var file : sidecar.files().entrySet()) {
+        for (var file : files(sidecar).entrySet()) {
             write(candidate.resolve(file.getKey()), file.getValue());
         }
         var complaint = sidecar.check().isEmpty() ? Optional.<String>empty() : complaint(sidecar, candidate);
@@ -129,6 +134,12 @@ final class SidecarProcess {
             }
         }
         return complaint;
+    }
+
+    private SortedMap<String, String> files(Sidecar sidecar) throws IOException {
+        return sidecar.reload() instanceof Reload.Console pooler && isAlive()
+                ? new PoolerReload(sidecar, console(pooler).ask("SHOW DATABASES")).files()
+                : sidecar.files();
     }
 
     private Optional<String> complaint(Sidecar sidecar, Path candidate) {
@@ -164,14 +175,17 @@ final class SidecarProcess {
         Commands.sanitize(builder.environment());
         builder.environment().putAll(sidecar.environment());
         process = Processes.alive(builder.start().pid());
-        note(sidecar);
+        note(sidecar.fingerprint());
     }
 
-    private void note(Sidecar sidecar) throws IOException {
+    private void note(String fingerprint) throws IOException {
         if (process.isPresent()) {
+            // Replaced in one step, because the next agent terminates a process that has no note.
+            var next = home.resolve("process.new");
             write(
-                    home.resolve("process"),
-                    "%d %d %s%n".formatted(process.get().pid(), process.get().startedTicks(), sidecar.fingerprint()));
+                    next,
+                    "%d %d %s%n".formatted(process.get().pid(), process.get().startedTicks(), fingerprint));
+            Files.move(next, home.resolve("process"), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
@@ -218,12 +232,7 @@ final class SidecarProcess {
         switch (sidecar.reload()) {
             case Reload.Restart _ -> stop();
             case Reload.Signal(var signal) -> signal(signal);
-            case Reload.Console pooler -> {
-                var console = console(pooler);
-                console.tell(Stream.concat(Stream.of("RELOAD"), sidecar.orders().stream())
-                        .toList());
-                StaleServerConnections.close(console);
-            }
+            case Reload.Console pooler -> reloadPooler(sidecar, console(pooler));
             case Reload.Dialogue dialogue -> {
                 // What it is told now is part of what it hands on.
                 for (var correction : dialogue.corrections()) {
@@ -248,8 +257,19 @@ final class SidecarProcess {
                 tell(sidecar);
             }
         }
-        note(sidecar);
+        note(sidecar.fingerprint());
         return Optional.empty();
+    }
+
+    private void reloadPooler(Sidecar sidecar, PoolerConsole console) throws IOException {
+        note(RELOADING);
+        try {
+            console.tell(new PoolerReload(sidecar, console.ask("SHOW DATABASES")).commands());
+            StaleServerConnections.close(console, waiting);
+        } catch (SocketTimeoutException unknown) {
+            // After a mere silence the worker would assume that the former configuration still holds.
+            throw new IOException(unknown.getMessage(), unknown);
+        }
     }
 
     /** Whether the changed files are what it goes by: its next process may not get the ports, and the former one goes on then. */
@@ -322,15 +342,23 @@ final class SidecarProcess {
         return Files.isDirectory(home) ? Processes.in(home) : List.of();
     }
 
-    /** Whether it answers anything at all. */
-    boolean answers(Probe probe) {
+    enum ProbeResult {
+        ANSWERED,
+        NOT_LISTENING,
+        SILENT
+    }
+
+    /** Any answer will do. */
+    ProbeResult probe(Probe probe) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(probe.address(), probe.port()), PROBE_PATIENCE_MILLIS);
             socket.setSoTimeout(PROBE_PATIENCE_MILLIS);
             socket.getOutputStream().write(probe.question().getBytes(StandardCharsets.ISO_8859_1));
-            return socket.getInputStream().read() >= 0;
+            return socket.getInputStream().read() >= 0 ? ProbeResult.ANSWERED : ProbeResult.SILENT;
+        } catch (ConnectException refused) {
+            return ProbeResult.NOT_LISTENING;
         } catch (IOException silent) {
-            return false;
+            return ProbeResult.SILENT;
         }
     }
 

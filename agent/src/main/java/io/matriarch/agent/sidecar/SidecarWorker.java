@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.sidecar.SidecarProcess.ProbeResult;
 import io.matriarch.agent.sidecar.Upkeep.Move;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -158,10 +159,10 @@ final class SidecarWorker implements Runnable {
 
     private void probe() {
         var running = upkeep.taken();
-        upkeep = running.isEmpty()
-                        || running.get().probe().isEmpty()
-                        || process.answers(running.get().probe().get())
-                ? upkeep.well(wanted, ticker.nanos())
-                : upkeep.silent(running.get());
+        upkeep = switch (running.flatMap(Sidecar::probe).map(process::probe).orElse(ProbeResult.ANSWERED)) {
+            case ANSWERED -> upkeep.well(wanted, ticker.nanos());
+            case NOT_LISTENING -> upkeep.notListening(running.orElseThrow(), ticker.nanos());
+            case SILENT -> upkeep.silent(running.orElseThrow());
+        };
     }
 }

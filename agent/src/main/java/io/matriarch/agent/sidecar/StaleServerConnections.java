@@ -1,10 +1,13 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.postgres.Waiting;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -18,8 +21,11 @@ import org.slf4j.LoggerFactory;
  * Closes a PgBouncer's connections to a former primary whose host is unreachable.
  *
  * <p>After {@code RELOAD}, PgBouncer lets running transactions finish on the old server. A lost host sends no reset, so they would wait for
- * {@code tcp_user_timeout}, and occupy the pool meanwhile. {@code KILL} is the only command that closes them in every supported version; it
- * also disconnects the other clients of that database. A former primary that is reachable, as after a switchover, is left alone.
+ * {@code tcp_user_timeout}, and occupy the pool meanwhile. A former primary that is reachable, as after a switchover, is left alone.
+ *
+ * <p>They are closed by setting {@code query_timeout} until PgBouncer's next maintenance pass, of which there are three a second. {@code KILL}
+ * must not be used, because it frees pools (see {@link PoolerReload}). {@code KILL_CLIENT} needs version 1.24, and does not find a client
+ * whose login waits for {@code auth_query}.
  */
 final class StaleServerConnections {
 
@@ -28,21 +34,92 @@ final class StaleServerConnections {
     /** The host's kernel answers the handshake, so a slow server does not count as unreachable. */
     private static final int HANDSHAKE_MILLIS = 500;
 
-    private StaleServerConnections() {}
+    private static final long MIN_QUERY_TIMEOUT_MILLIS = 250;
+    private static final long MAX_QUERY_TIMEOUT_MILLIS = 1_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final List<String> CHANGED_SETTINGS = List.of("query_timeout", "server_fast_close");
 
-    /** To be called after {@code RELOAD}. */
-    static void close(PoolerConsole console) {
-        try {
-            var servers = console.ask("SHOW SERVERS");
-            for (var database :
-                    databases(servers, console.ask("SHOW DATABASES"), StaleServerConnections::isReachable)) {
-                LOG.warn("disconnecting PgBouncer's clients of {}: the former primary is unreachable", database);
-                // KILL also pauses the database, and no later agent would know to resume it.
-                console.tellAtOnce(List.of("KILL \"%s\"".formatted(database), "RESUME \"%s\"".formatted(database)));
-            }
-        } catch (IOException failure) {
-            LOG.warn("cannot check PgBouncer's connections to the former primary: {}", failure.getMessage());
+    private final PoolerConsole console;
+    private final Waiting waiting;
+    private final long reloadedNanos;
+    private final Map<String, Boolean> reachableHosts = new TreeMap<>();
+
+    private StaleServerConnections(PoolerConsole console, Waiting waiting) {
+        this.console = console;
+        this.waiting = waiting;
+        this.reloadedNanos = waiting.ticker().nanos();
+    }
+
+    /**
+     * To be called right after {@code RELOAD}.
+     *
+     * @throws IOException if settings may have been left changed; the next {@code RELOAD} resets them
+     */
+    static void close(PoolerConsole console, Waiting waiting) throws IOException {
+        new StaleServerConnections(console, waiting).closeAll();
+    }
+
+    private void closeAll() throws IOException {
+        var affected = affectedDatabases();
+        if (affected.isEmpty()) {
+            return;
         }
+        LOG.warn("closing PgBouncer's connections of {} to the former primary, which is unreachable", affected);
+        var reset = console.ask("SHOW CONFIG").stream()
+                .filter(row -> CHANGED_SETTINGS.contains(row.getOrDefault("key", "")))
+                .map(row -> "SET %s = '%s'".formatted(row.get("key"), row.get("value")))
+                .toList();
+        try {
+            expire();
+        } finally {
+            // An interrupted thread cannot connect.
+            var interrupted = Thread.interrupted();
+            try {
+                console.tell(reset);
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+    }
+
+    private void expire() throws IOException {
+        // For idle sessions in session pooling, to which query_timeout does not apply.
+        console.tell(List.of("SET server_fast_close = '1'"));
+        var deadline = waiting.deadline(TIMEOUT);
+        do {
+            var sinceReload = Duration.ofNanos(waiting.ticker().nanos() - reloadedNanos);
+            console.tell(List.of("SET query_timeout = '%s'".formatted(queryTimeoutSeconds(sinceReload))));
+            try {
+                waiting.pause().pause(POLL_INTERVAL);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while closing connections to the former primary", stopping);
+            }
+            if (affectedDatabases().isEmpty()) {
+                return;
+            }
+        } while (!deadline.hasPassed());
+        LOG.warn("some clients still send to the former primary; tcp_user_timeout will close their connections");
+    }
+
+    /**
+     * The timeout applies to all clients, so it follows the time since the reload, which spares statements on the new primary. It stops
+     * growing so that it also catches a statement that an open transaction has sent to the former primary since.
+     */
+    static String queryTimeoutSeconds(Duration sinceReload) {
+        var untilNextPoll = sinceReload.plus(POLL_INTERVAL.multipliedBy(2));
+        var millis = Math.clamp(untilNextPoll.toMillis(), MIN_QUERY_TIMEOUT_MILLIS, MAX_QUERY_TIMEOUT_MILLIS);
+        return String.format(Locale.ROOT, "%.3f", millis / 1000.0);
+    }
+
+    private SortedSet<String> affectedDatabases() throws IOException {
+        return databases(
+                console.ask("SHOW SERVERS"),
+                console.ask("SHOW DATABASES"),
+                address -> reachableHosts.computeIfAbsent(address.getHostString(), _ -> isReachable(address)));
     }
 
     /** The databases with a connection in use to an unreachable address that is not their configured host. Probes each address once. */

@@ -28,6 +28,7 @@ record Upkeep(
     /** Having run for so long makes up for all failures before. */
     private static final Duration WELL = Duration.ofMinutes(1);
 
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final int MOST_SILENCES = 3;
 
     /** What to do about a sidecar. */
@@ -146,6 +147,11 @@ record Upkeep(
                 sinceNanos,
                 silences + 1,
                 silences == 0 ? trouble : Optional.of(sidecar + " does not respond"));
+    }
+
+    /** Its port is closed. A process that is slow to start would be no faster after a restart. */
+    Upkeep notListening(Sidecar sidecar, long nowNanos) {
+        return nowNanos - sinceNanos < START_TIMEOUT.toNanos() ? this : silent(sidecar);
     }
 
     private long pauseNanos() {

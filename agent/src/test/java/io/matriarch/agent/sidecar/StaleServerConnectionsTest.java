@@ -3,6 +3,7 @@ package io.matriarch.agent.sidecar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,13 @@ final class StaleServerConnectionsTest {
 
         assertThat(StaleServerConnections.databases(servers, DATABASES, _ -> false))
                 .isEmpty();
+    }
+
+    @Test
+    void theQueryTimeoutSparesStatementsOnTheNewPrimaryForASecond() {
+        assertThat(List.of(0, 500, 2_000))
+                .map(millis -> StaleServerConnections.queryTimeoutSeconds(Duration.ofMillis(millis)))
+                .containsExactly("0.250", "0.540", "1.000");
     }
 
     private static SortedMap<String, String> database(String name, String host) {

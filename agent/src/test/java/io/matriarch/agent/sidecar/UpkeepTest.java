@@ -40,6 +40,13 @@ class UpkeepTest {
     }
 
     @Test
+    void aClosedPortCountsAsSilenceOnlyOnceTheProcessHasHadTimeToStart() {
+        var started = Upkeep.begun(0).running(first, 0);
+        assertThat(started.notListening(first, 29 * SECOND)).isEqualTo(started);
+        assertThat(started.notListening(first, 30 * SECOND)).isEqualTo(started.silent(first));
+    }
+
+    @Test
     void letsARunningProgramTakeOverChangesWhereItCan() {
         var running = Upkeep.begun(0).running(first, 0);
         assertThat(running.next(Optional.of(second), true, 0)).isEqualTo(Move.RELOAD);

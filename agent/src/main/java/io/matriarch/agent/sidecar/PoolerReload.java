@@ -1,0 +1,82 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.protocol.spec.PoolerSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The files and commands that bring a running PgBouncer to another configuration without freeing a pool.
+ *
+ * <p>PgBouncer (1.18 to 1.25) frees a database's pools on {@code KILL}, and on a {@code RELOAD} that no longer finds the database. It
+ * overlooks clients that are still authenticating, although they point to a pool already. These are never answered, or join the next pool at
+ * that memory address, which can be another user's. So a removed database stays in the file for as long as the process runs, disabled and
+ * without a server.
+ *
+ * @param loaded the rows of {@code SHOW DATABASES}
+ */
+record PoolerReload(Sidecar wanted, List<SortedMap<String, String>> loaded) {
+
+    /** As a socket directory: no server can ever listen there. */
+    private static final String NO_SERVER = "host=/dev/null";
+
+    private static final String CONSOLE_DATABASE = "pgbouncer";
+
+    SortedMap<String, String> files() {
+        var header = "\n" + Pgbouncer.DATABASES + "\n";
+        var placeholders = removed().stream()
+                .map(name -> PoolerSpec.canBeNamed(name) ? name : "'" + name + "'")
+                .map(key -> key + " = " + NO_SERVER + "\n")
+                .collect(Collectors.joining());
+        var files = new TreeMap<>(wanted.files());
+        files.put(Pgbouncer.CONFIGURATION, configuration().replace(header, header + placeholders));
+        return files;
+    }
+
+    /** A database is disabled whenever it has no server, because a login would wait for one. */
+    List<String> commands() {
+        var commands = new ArrayList<String>();
+        removed().forEach(name -> commands.add("DISABLE " + quoted(name)));
+        commands.add("RELOAD");
+        loaded.stream()
+                .filter(row -> "1".equals(row.get("disabled")))
+                .map(PoolerReload::name)
+                .filter(configured()::contains)
+                .forEach(name -> commands.add("ENABLE " + quoted(name)));
+        commands.addAll(wanted.orders());
+        return commands;
+    }
+
+    private List<String> removed() {
+        var configured = configured();
+        return loaded.stream()
+                .map(PoolerReload::name)
+                .filter(name -> !name.equals(CONSOLE_DATABASE) && !configured.contains(name))
+                .toList();
+    }
+
+    private List<String> configured() {
+        return configuration()
+                .lines()
+                .dropWhile(line -> !line.equals(Pgbouncer.DATABASES))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("["))
+                .map(line -> line.substring(0, line.indexOf(" = ")))
+                .toList();
+    }
+
+    private String configuration() {
+        return wanted.files().getOrDefault(Pgbouncer.CONFIGURATION, "");
+    }
+
+    private static String name(SortedMap<String, String> row) {
+        return row.getOrDefault("name", "");
+    }
+
+    /** Only where necessary: on the console, quotes count towards the 63 bytes of a name. */
+    private static String quoted(String name) {
+        return name.matches("\\w+") ? name : '"' + name.replace("\"", "\"\"") + '"';
+    }
+}
