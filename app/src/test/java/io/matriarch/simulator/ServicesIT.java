@@ -36,6 +36,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,7 @@ final class ServicesIT {
     private static final int LEADER = 5436;
     private static final int SLOW_READS = 5438;
     private static final int POSTGRES = 5432;
+    private static final int POOLER = 6432;
     private static final int POOLER_OF_LEADER = 6433;
 
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
@@ -124,6 +126,21 @@ final class ServicesIT {
         http.close();
         lab.close();
         sudoRules.close();
+    }
+
+    /** A cluster is well before its sidecars have started, and before each HAProxy has checked each member. */
+    @BeforeEach
+    void everyServiceIsUp() throws InterruptedException {
+        var leader = leader().toString();
+        for (var host : lab.hosts()) {
+            await(() -> serverOf(host.address(), POOLER).equals(host.toString()));
+            for (var port : List.of(POOLER_OF_LEADER, WRITES, LEADER)) {
+                await(() -> serverOf(host.address(), port).equals(leader));
+            }
+            for (var replica : names(replicas())) {
+                await(() -> serverOf(host.address(), READS).equals(replica));
+            }
+        }
     }
 
     @AfterEach

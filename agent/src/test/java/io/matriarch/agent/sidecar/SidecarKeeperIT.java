@@ -37,9 +37,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -49,14 +52,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real HAProxy before members that say who they are, and whose agents say who leads. */
-@Timeout(60)
+@Timeout(300)
 class SidecarKeeperIT {
 
     private static final int SERVICE = 5433;
     private static final int SLOW_SERVICE = 5438;
+    /** For what running processes do. */
     private static final Duration FOLLOWS = Duration.ofSeconds(10);
-    /** Three questions without an answer, the time to end, and a pause. */
-    private static final Duration REPLACED = Duration.ofSeconds(25);
+    /** For questions that a running process leaves unanswered. */
+    private static final Duration NOTICED = Duration.ofSeconds(25);
+    /** Only ends a test that hangs. */
+    private static final Duration HUNG = Duration.ofMinutes(2);
 
     private static final int DESTINATION = ClusterSettings.defaults().port();
     private static final int OTHER_DESTINATION = 5532;
@@ -79,6 +85,9 @@ class SidecarKeeperIT {
 
     private final AtomicReference<List<String>> troubles = new AtomicReference<>(List.of());
     private final AtomicReference<List<String>> advice = new AtomicReference<>(List.of());
+    /** Every trouble so far: how long one is shown depends on how fast its process starts again. */
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
     private final List<Member> members = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
     private SidecarKeeper keeper;
@@ -138,6 +147,7 @@ class SidecarKeeperIT {
             troubles.set(entries.stream()
                     .filter(entry -> !entry.startsWith(AgentReport.ADVICE))
                     .toList());
+            reported.addAll(troubles.get());
             advice.set(entries.stream()
                     .filter(entry -> entry.startsWith(AgentReport.ADVICE))
                     .toList());
@@ -211,6 +221,11 @@ class SidecarKeeperIT {
         }
     }
 
+    /** For what takes the start of a process, which HAProxy's reload and configuration check do too. */
+    private static void eventually(Runnable assertion) {
+        asserting(HUNG, assertion);
+    }
+
     private void deleteNote() throws IOException {
         Files.delete(directory.resolve("haproxy/process"));
     }
@@ -245,7 +260,7 @@ class SidecarKeeperIT {
     @Test
     void leadsClientsToWhoeverLeadsAndGoesOnThroughAllThatHappensToIt() throws IOException {
         keeper.consider(situation(Optional.empty()));
-        asserting(FOLLOWS, () -> assertThat(reached()).isEqualTo("pg-side-1"));
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-1"));
         leader = "pg-side-2";
         keeper.consider(situation(Optional.empty()));
         // Not the one now and the other then.
@@ -257,12 +272,10 @@ class SidecarKeeperIT {
         assertThat(reached(VIRTUAL_ADDRESS, DESTINATION)).isEqualTo("pg-side-2");
 
         keeper.consider(situation(Optional.of("no such option")));
-        asserting(
-                FOLLOWS,
-                () -> assertThat(troubles.get()).singleElement().asString().contains("rejects its configuration"));
+        eventually(() -> assertThat(troubles.get()).singleElement().asString().contains("rejects its configuration"));
         assertThat(reached()).isEqualTo("pg-side-2");
         keeper.consider(situation(Optional.empty()));
-        asserting(FOLLOWS, () -> assertThat(troubles.get()).isEmpty());
+        eventually(() -> assertThat(troubles.get()).isEmpty());
 
         var before = processes();
         keeper.close();
@@ -277,14 +290,14 @@ class SidecarKeeperIT {
         deleteNote();
         keeper = keeper();
         keeper.consider(situation(Optional.empty()));
-        asserting(FOLLOWS, () -> {
+        eventually(() -> {
             assertThat(reached()).isEqualTo("pg-side-2");
             assertThat(processes()).isNotEmpty().doesNotContainAnyElementsOf(before);
             assertThat(troubles.get()).isEmpty();
         });
 
         processes().forEach(process -> ProcessHandle.of(process).ifPresent(ProcessHandle::destroyForcibly));
-        asserting(FOLLOWS, () -> assertThat(reached()).isEqualTo("pg-side-2"));
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-2"));
     }
 
     /** Neither when it has just been started, nor by a service that is new to it. */
@@ -307,7 +320,7 @@ class SidecarKeeperIT {
         answering = new CountDownLatch(1);
         keeper.consider(situation);
         within(
-                FOLLOWS,
+                HUNG,
                 () -> isOnlyReached("pg-side-1", own, forTheLeader, 10) && isOnlyReached("", own, forReplicas, 10));
         answering.countDown();
         within(
@@ -338,19 +351,19 @@ class SidecarKeeperIT {
                 .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.TRANSACTION, List.of(), List.of())))
                 .withMetrics(new MetricsSpec(Optional.of(9630), Optional.empty()));
         keeper.consider(situation(around));
-        asserting(
-                FOLLOWS, () -> assertThat(ALL).noneMatch(name -> processes(name).isEmpty()));
-        asserting(FOLLOWS, () -> assertThat(reached()).isEqualTo("pg-side-1"));
+        eventually(() -> assertThat(List.of(6432, 6433, 9630)).allMatch(port -> isListenedTo("127.7.5.11", port)));
+        keeper.settle(HUNG);
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-1"));
         var before = ALL.stream().flatMap(name -> processes(name).stream()).toList();
 
         before.forEach(SidecarKeeperIT::freeze);
         asserting(
-                REPLACED,
-                () -> assertThat(troubles.get())
+                NOTICED,
+                () -> assertThat(reported)
                         .containsExactlyInAnyOrderElementsOf(ALL.stream()
                                 .map(name -> name + " does not respond")
                                 .toList()));
-        asserting(REPLACED, () -> {
+        eventually(() -> {
             assertThat(troubles.get()).isEmpty();
             assertThat(ALL)
                     .allSatisfy(name -> assertThat(processes(name)).isNotEmpty().doesNotContainAnyElementsOf(before));
@@ -362,16 +375,16 @@ class SidecarKeeperIT {
     @Test
     void followsTheLeaderWithABalancerThatHangsAtThatMoment() {
         keeper.consider(situation(Optional.empty()));
-        asserting(FOLLOWS, () -> assertThat(reached()).isEqualTo("pg-side-1"));
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-1"));
         var before = processes();
 
         before.forEach(SidecarKeeperIT::freeze);
         leader = "pg-side-2";
         keeper.consider(situation(Optional.empty()));
-        asserting(REPLACED, () -> assertThat(troubles.get()).containsExactly("haproxy does not respond"));
-        asserting(REPLACED, () -> assertThat(reached()).isEqualTo("pg-side-2"));
+        asserting(NOTICED, () -> assertThat(reported).containsExactly("haproxy does not respond"));
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-2"));
         assertThat(processes()).isNotEmpty().doesNotContainAnyElementsOf(before);
-        asserting(FOLLOWS, () -> assertThat(troubles.get()).isEmpty());
+        eventually(() -> assertThat(troubles.get()).isEmpty());
     }
 
     /** Also everywhere: at the virtual address HAProxy keeps the same port. */
@@ -383,19 +396,17 @@ class SidecarKeeperIT {
                 .around()
                 .withPooler(Optional.of(new PoolerSpec(POOLER, PoolMode.TRANSACTION, List.of(), List.of())));
         keeper.consider(situation(around));
-        asserting(
-                FOLLOWS,
-                () -> assertThat(List.of("127.7.5.11", VIRTUAL_ADDRESS))
-                        .allMatch(address -> isListenedTo(address, POOLER)));
+        eventually(() ->
+                assertThat(List.of("127.7.5.11", VIRTUAL_ADDRESS)).allMatch(address -> isListenedTo(address, POOLER)));
         assertThat(isListenedTo("127.0.0.1", POOLER)).isFalse();
         assertThat(advice.get()).allSatisfy(entry -> assertThat(entry).contains("PgBouncer 1.21 or newer"));
 
         keeper.consider(situation(around.withListen(Optional.of(new ListenSpec(List.of("0.0.0.0"))))));
-        asserting(FOLLOWS, () -> assertThat(isListenedTo("127.0.0.1", POOLER)).isTrue());
+        eventually(() -> assertThat(isListenedTo("127.0.0.1", POOLER)).isTrue());
 
         processes().forEach(process -> ProcessHandle.of(process).ifPresent(ProcessHandle::destroyForcibly));
-        asserting(FOLLOWS, () -> assertThat(troubles.get()).isNotEmpty());
-        asserting(FOLLOWS, () -> {
+        eventually(() -> assertThat(reported).anyMatch(trouble -> trouble.startsWith("haproxy")));
+        eventually(() -> {
             assertThat(processes()).isNotEmpty();
             assertThat(troubles.get()).isEmpty();
         });
@@ -424,10 +435,10 @@ class SidecarKeeperIT {
     void takesAServiceElsewhereAndStillKnowsWhoLeads() {
         leader = "pg-side-2";
         keeper.consider(situation(Optional.empty()));
-        asserting(FOLLOWS, () -> assertThat(reached()).isEqualTo("pg-side-2"));
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-2"));
 
         keeper.consider(situation(OTHER_DESTINATION, Optional.empty()));
-        asserting(FOLLOWS, () -> assertThat(reached()).isEqualTo("pg-side-2 elsewhere"));
+        eventually(() -> assertThat(reached()).isEqualTo("pg-side-2 elsewhere"));
         assertThat(List.of(reached(), reached(), reached())).containsOnly("pg-side-2 elsewhere");
     }
 
@@ -438,7 +449,7 @@ class SidecarKeeperIT {
         patient.setSoTimeout(1_000);
         servers.add(patient);
         keeper.consider(situation(SLOW_DESTINATION, Optional.empty()));
-        asserting(FOLLOWS, () -> assertThat(isReached(own, SERVICE, patient)).isTrue());
+        eventually(() -> assertThat(isReached(own, SERVICE, patient)).isTrue());
         var client = new Socket(own, SERVICE);
         servers.add(client);
         var server = patient.accept();
@@ -447,27 +458,32 @@ class SidecarKeeperIT {
         var stranger = new ServerSocket(OTHER_SERVICE, 50, InetAddress.ofLiteral(own));
         servers.add(stranger);
         keeper.consider(situation(OTHER_SERVICE, SLOW_DESTINATION, Optional.empty()));
-        asserting(
-                FOLLOWS,
-                () -> assertThat(troubles.get())
-                        .singleElement()
-                        .asString()
-                        .contains("keeps its previous configuration", own + ":" + OTHER_SERVICE));
+        eventually(() -> assertThat(troubles.get())
+                .singleElement()
+                .asString()
+                .contains("keeps its previous configuration", own + ":" + OTHER_SERVICE));
         assertThat(isSession(client, server)).isTrue();
         assertThat(isReached(own, SERVICE, patient)).isTrue();
 
         stranger.close();
-        asserting(
-                FOLLOWS,
-                () -> assertThat(isReached(own, OTHER_SERVICE, patient)).isTrue());
-        asserting(FOLLOWS, () -> assertThat(troubles.get()).isEmpty());
+        eventually(() -> assertThat(isReached(own, OTHER_SERVICE, patient)).isTrue());
+        eventually(() -> assertThat(troubles.get()).isEmpty());
         assertThat(isSession(client, server)).isTrue();
     }
 
     private static boolean isReached(String address, int port, ServerSocket destination) {
-        try (var client = new Socket(address, port);
-                var server = destination.accept()) {
-            return isSession(client, server);
+        try (var client = new Socket(address, port)) {
+            // Earlier attempts, made while HAProxy was starting, may arrive first.
+            var name = "%05d".formatted(client.getLocalPort()).getBytes(StandardCharsets.UTF_8);
+            client.getOutputStream().write(name);
+            while (true) {
+                try (var server = destination.accept()) {
+                    server.setSoTimeout(2_000);
+                    if (Arrays.equals(server.getInputStream().readNBytes(name.length), name)) {
+                        return isSession(client, server);
+                    }
+                }
+            }
         } catch (IOException notYet) {
             return false;
         }
@@ -485,19 +501,19 @@ class SidecarKeeperIT {
         try (var server = new ServerSocket(SLOW_DESTINATION, 50, InetAddress.ofLiteral("127.7.5.12"))) {
             keeper.consider(situation(Optional.empty()));
             server.setSoTimeout(1_000);
-            asserting(
-                    FOLLOWS,
-                    () -> assertThat(isReached("127.7.5.11", SLOW_SERVICE, server))
-                            .isTrue());
+            eventually(() ->
+                    assertThat(isReached("127.7.5.11", SLOW_SERVICE, server)).isTrue());
             try (var client = new Socket("127.7.5.11", SLOW_SERVICE);
                     var session = server.accept()) {
                 session.getOutputStream().write('x');
                 assertThat(client.getInputStream().read()).isEqualTo('x');
                 var before = processes();
+                var note = Files.readString(directory.resolve("haproxy/process"));
                 keeper.consider(situation(OTHER_DESTINATION, Optional.empty()));
-                asserting(
-                        FOLLOWS,
-                        () -> assertThat(processes()).containsAll(before).hasSizeGreaterThan(before.size()));
+                eventually(() -> assertThat(directory.resolve("haproxy/process"))
+                        .content()
+                        .isNotEqualTo(note));
+                assertThat(processes()).containsAll(before).hasSizeGreaterThan(before.size());
 
                 leader = "pg-side-2";
                 keeper.consider(situation(OTHER_DESTINATION, Optional.empty()));
