@@ -3,7 +3,9 @@ package io.matriarch.agent.sidecar;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Processes of HAProxy that have handed their ports on, and end with their last client. They check no server any more, so their clients
@@ -15,6 +17,9 @@ final class FormerWorkers {
 
     private static final Pattern FORMER = Pattern.compile("(?m)^(\\d+) +worker +[1-9]");
     private static final Pattern DOWN = Pattern.compile("set server (\\S+)/(\\S+) health down");
+    /** A row of {@code show stat}. A refused check does not count: then only the agent may be away. */
+    private static final Pattern UNREACHABLE =
+            Pattern.compile("(?m)^([^,\\n]+),([^,\\n]+),.*,DOWN.*(?:L4TOUT|No route to host|is unreachable)");
 
     private final Path master;
 
@@ -25,9 +30,21 @@ final class FormerWorkers {
 
     /** Disconnects their clients from servers that are down by these orders. */
     void obey(List<String> orders) throws IOException {
-        var down = orders.stream()
-                .flatMap(order -> DOWN.matcher(order).results())
-                .map(order -> " be=%s srv=%s ".formatted(order.group(1), order.group(2)))
+        disconnect(orders.stream().flatMap(order -> DOWN.matcher(order).results()));
+    }
+
+    /**
+     * Disconnects their clients from hosts that the current worker's checks cannot reach. A lost host sends no reset, and the reload after a
+     * quick failover comes before the checks have failed.
+     */
+    void disconnectFromLostHosts(Path currentWorker) throws IOException {
+        var servers = SidecarProcess.ask(currentWorker, "show stat -1 4 -1");
+        disconnect(UNREACHABLE.matcher(servers).results());
+    }
+
+    /** @param servers each with the backend as its first group and the server as its second */
+    private void disconnect(Stream<MatchResult> servers) throws IOException {
+        var down = servers.map(server -> " be=%s srv=%s ".formatted(server.group(1), server.group(2)))
                 .toList();
         if (down.isEmpty()) {
             return;

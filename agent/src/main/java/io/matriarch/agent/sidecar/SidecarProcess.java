@@ -219,6 +219,13 @@ final class SidecarProcess {
         return true;
     }
 
+    /** See {@link FormerWorkers#disconnectFromLostHosts}. */
+    void disconnectFromLostHosts(Sidecar sidecar) throws IOException {
+        if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
+            new FormerWorkers(home.resolve(dialogue.master())).disconnectFromLostHosts(home.resolve(dialogue.socket()));
+        }
+    }
+
     private PoolerConsole console(Reload.Console pooler) {
         return new PoolerConsole(home.resolve(pooler.socket()), waiting);
     }

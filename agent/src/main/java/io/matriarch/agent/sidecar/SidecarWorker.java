@@ -107,6 +107,15 @@ final class SidecarWorker implements Runnable {
         }
         if (move == Move.NOTHING && alive) {
             probe();
+            upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::disconnectFromLostHosts);
+        }
+    }
+
+    private void disconnectFromLostHosts(Sidecar running) {
+        try {
+            process.disconnectFromLostHosts(running);
+        } catch (IOException failure) {
+            LOG.debug("cannot check {} for sessions to lost hosts: {}", name, failure.getMessage());
         }
     }
 

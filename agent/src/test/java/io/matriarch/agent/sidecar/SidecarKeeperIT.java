@@ -90,6 +90,7 @@ class SidecarKeeperIT {
 
     private final List<Member> members = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
+    private final List<HttpServer> agents = new ArrayList<>();
     private SidecarKeeper keeper;
 
     SidecarKeeperIT(@TempDir Path directory) throws IOException {
@@ -111,6 +112,7 @@ class SidecarKeeperIT {
             exchange.close();
         });
         agent.start();
+        agents.add(agent);
         servers.add(() -> agent.stop(0));
         listen(address, DESTINATION, name);
         listen(address, OTHER_DESTINATION, name + " elsewhere");
@@ -493,6 +495,32 @@ class SidecarKeeperIT {
         server.getOutputStream().write('x');
         client.setSoTimeout(2_000);
         return client.getInputStream().read() == 'x';
+    }
+
+    /** The process that has the client checks no server after a reload. */
+    @Test
+    void aClientFromBeforeAReloadDoesNotWaitForALostHost() throws Exception {
+        var server = new ServerSocket(SLOW_DESTINATION, 50, InetAddress.ofLiteral("127.7.5.12"));
+        servers.add(server);
+        server.setSoTimeout(1_000);
+        keeper.consider(situation(Optional.empty()));
+        within(HUNG, () -> isReached("127.7.5.11", SLOW_SERVICE, server));
+        try (var client = new Socket("127.7.5.11", SLOW_SERVICE);
+                var session = server.accept()) {
+            var note = directory.resolve("haproxy/process");
+            var before = Files.readString(note);
+            keeper.consider(situation(OTHER_DESTINATION, Optional.empty()));
+            eventually(() -> assertThat(note).content().isNotEqualTo(before));
+            assertThat(isSession(client, session)).isTrue();
+
+            var checked = agents.getLast().getAddress();
+            agents.getLast().stop(0);
+            try (var host = new LosableHost(checked, agents.getFirst().getAddress())) {
+                host.lose();
+                client.setSoTimeout((int) FOLLOWS.toMillis());
+                assertThat(client.getInputStream().read()).isEqualTo(-1);
+            }
+        }
     }
 
     /** Also when HAProxy has taken over another configuration since, and a process that has handed on has the client. */
