@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.sidecar.SidecarProcess.ProbeResult;
 import io.matriarch.agent.sidecar.Upkeep.Move;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -106,6 +107,15 @@ final class SidecarWorker implements Runnable {
         }
         if (move == Move.NOTHING && alive) {
             probe();
+            upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::disconnectFromLostHosts);
+        }
+    }
+
+    private void disconnectFromLostHosts(Sidecar running) {
+        try {
+            process.disconnectFromLostHosts(running);
+        } catch (IOException failure) {
+            LOG.debug("cannot check {} for sessions to lost hosts: {}", name, failure.getMessage());
         }
     }
 
@@ -158,10 +168,10 @@ final class SidecarWorker implements Runnable {
 
     private void probe() {
         var running = upkeep.taken();
-        upkeep = running.isEmpty()
-                        || running.get().probe().isEmpty()
-                        || process.answers(running.get().probe().get())
-                ? upkeep.well(wanted, ticker.nanos())
-                : upkeep.silent(running.get());
+        upkeep = switch (running.flatMap(Sidecar::probe).map(process::probe).orElse(ProbeResult.ANSWERED)) {
+            case ANSWERED -> upkeep.well(wanted, ticker.nanos());
+            case NOT_LISTENING -> upkeep.notListening(running.orElseThrow(), ticker.nanos());
+            case SILENT -> upkeep.silent(running.orElseThrow());
+        };
     }
 }
