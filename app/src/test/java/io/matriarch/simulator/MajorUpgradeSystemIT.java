@@ -6,6 +6,7 @@ import io.matriarch.installation.Programs;
 import io.matriarch.simulator.lab.LabHost;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -177,6 +178,49 @@ final class MajorUpgradeSystemIT {
 
     @Test
     @Order(7)
+    void isUndoneAndClonesASynchronousStandbyOrAFallbackThatDiffers() throws Exception {
+        for (var standby : List.of(follower, fallback)) {
+            unfinished = true;
+            cluster.binaries.reset();
+            var file = tableFile(standby);
+            var name = "differs-" + standby;
+            try (var writer = cluster.writer(primary, name)) {
+                var end = duringPgUpgrade(() -> {
+                    cluster.await(
+                            "the standby's shutdown",
+                            () -> Files.notExists(cluster.home(standby).resolve("data/postmaster.pid")));
+                    Files.write(file, new byte[0]);
+                });
+                assertThat(end).contains(file.getFileName() + " has 0 blocks in use", standby + " will be cloned");
+                assertNothingFailedOrLost(writer, name);
+            }
+            assertBackOn15();
+        }
+    }
+
+    @Test
+    @Order(8)
+    void aStandbyTakesOverOn15WhenALinkedFileOfThePrimaryIsWritten() throws Exception {
+        var table = cluster.sql(primary, "select pg_relation_filepath('filler')");
+        try (var writer = cluster.writer(fallback, "overwritten")) {
+            var end = duringPgUpgrade(() -> {
+                var fresh = cluster.leftovers(primary).stream()
+                        .filter(name -> name.contains("-new-"))
+                        .findFirst()
+                        .orElseThrow();
+                Files.write(
+                        cluster.home(primary).resolve(fresh).resolve(table), new byte[8192], StandardOpenOption.WRITE);
+            });
+            assertThat(end).contains("written after pg_upgrade had linked them: " + table, follower + " is primary");
+            cluster.awaitWrites(writer);
+            writer.stop();
+            assertThat(cluster.rowsOf("overwritten", follower)).isGreaterThanOrEqualTo(writer.acknowledged());
+        }
+        assertBackOn15();
+    }
+
+    @Test
+    @Order(9)
     void isRolledBackWhenTheNewVersionDoesNotStart() throws Exception {
         var before = cluster.sql(primary, "select count(*) from written");
         cluster.binaries.fail("postgres");
@@ -188,7 +232,7 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(8)
+    @Order(10)
     void upgradesInQuorumModeAndRollsBack() throws Exception {
         upgradeUnderLoad("quorum");
         cluster.sql(primary, "insert into written (writer) values ('after')");
@@ -205,7 +249,7 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(9)
+    @Order(11)
     void goesOnInAsyncModeWithoutAStandbyAndAfterAKillOfTheOrchestrator() throws Exception {
         cluster.declare("pg_rpo: \\d+", "pg_rpo: 1048576");
         cluster.binaries.fail("vacuumdb");
@@ -232,7 +276,7 @@ final class MajorUpgradeSystemIT {
     }
 
     @Test
-    @Order(10)
+    @Order(12)
     void upgradesInAsyncModeFailsOverAndConfirms() throws Exception {
         cluster.declare("pg_rpo: \\d+", "pg_rpo: 1048576");
         upgradeUnderLoad("async");

@@ -275,10 +275,11 @@ final class MajorUpgradeProgress {
 
     /** After a failure that leaves the data directory in an unknown state, the instance stays stopped until it is removed. */
     private Optional<ClusterEvent> rejoin(InstanceId id, StepResult last) {
-        if (last.step() == UpgradeStep.LINK && last.failure().isPresent()) {
+        if (last.foundMismatch()
+                || (last.step() == UpgradeStep.LINK && last.failure().isPresent())) {
             return Optional.of(move(upgrade.phase())
                     .order(List.of(id), UpgradeStep.DISCARD)
-                    .at(now, id + " will be cloned instead"));
+                    .at(now, id + " will be cloned instead: " + last.failure().orElseThrow()));
         }
         if (last.step() == UpgradeStep.VERIFY || last.failure().isPresent()) {
             return Optional.empty();

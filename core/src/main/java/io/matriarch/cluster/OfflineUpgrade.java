@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The phases of a major upgrade in which the cluster accepts no writes. An instance is started only after its agent has confirmed which data
@@ -137,7 +138,7 @@ final class OfflineUpgrade {
         }
         var unverified = plan.fallback().filter(id -> !upgrade.hasDone(id, UpgradeStep.VERIFY));
         if (unverified.isPresent()) {
-            return abort("the fallback %s could not be verified: %s"
+            return abortLinking("the fallback %s could not be verified: %s"
                     .formatted(unverified.get(), failureOf(unverified.get(), UpgradeStep.VERIFY)));
         }
         var linked = followers().stream()
@@ -146,7 +147,11 @@ final class OfflineUpgrade {
         var acknowledgers =
                 state.standbys().standbys().stream().filter(linked::contains).toList();
         if (!state.standbys().isEmpty() && acknowledgers.isEmpty()) {
-            return abort("no synchronous standby could be upgraded, so no commit would be acknowledged");
+            return abortLinking("no synchronous standby could be upgraded, so no commit would be acknowledged"
+                    + followers().stream()
+                            .filter(id -> !linked.contains(id))
+                            .map(id -> "; %s: %s".formatted(id, failureOf(id, UpgradeStep.LINK)))
+                            .collect(Collectors.joining()));
         }
         // The next step cannot be undone, so it is not taken on a report from before a restart of the orchestrator.
         if (seen.node(primary).word().isEmpty() || seen.key() instanceof LeaderKey.Unknown) {
@@ -157,6 +162,32 @@ final class OfflineUpgrade {
                 .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                 .at(now, "starting %s on PostgreSQL %s".formatted(primary, plan.to()));
         return withStandbys(start, StandbySet.of(acknowledgers));
+    }
+
+    /**
+     * A standby that differs is cloned on the old version if others match the primary: that shows which copy is wrong, and they acknowledge
+     * commits meanwhile.
+     */
+    private List<ClusterEvent> abortLinking(String why) {
+        var differing = standbys().stream().filter(this::hasMismatch).toList();
+        if (differing.isEmpty()) {
+            return abort(why);
+        }
+        var matching = standbys().stream()
+                .filter(id -> upgrade.hasDone(id, UpgradeStep.LINK) || upgrade.hasDone(id, UpgradeStep.VERIFY))
+                .toList();
+        var names = UpgradeMove.names(differing);
+        if (matching.isEmpty()
+                || state.standbys().count(matching) < state.standbys().acknowledgements()) {
+            return abort("%s; if the primary's files are sound, run `matriarch reinit` for %s and upgrade again"
+                    .formatted(why, names));
+        }
+        return abort("%s; %s will be cloned, upgrade again after that".formatted(why, names), differing);
+    }
+
+    private boolean hasMismatch(InstanceId id) {
+        var result = upgrade.results().get(id);
+        return result != null && result.foundMismatch();
     }
 
     private String failureOf(InstanceId id, UpgradeStep step) {
@@ -209,12 +240,17 @@ final class OfflineUpgrade {
     }
 
     List<ClusterEvent> abort(String why) {
+        return abort(why, List.of());
+    }
+
+    /** The members {@code toClone} have nothing to undo. They keep their result, by which {@link MajorUpgradeProgress} has them cloned. */
+    private List<ClusterEvent> abort(String why, List<InstanceId> toClone) {
         var all = state.instances().keySet();
         return List.of(move(UpgradePhase.ABORTING)
                 .inNextEpoch(seen)
                 .failing(why)
                 .hold(all)
-                .order(all, UpgradeStep.UNDO)
+                .order(all.stream().filter(id -> !toClone.contains(id)).toList(), UpgradeStep.UNDO)
                 .at(now, "aborting: " + why));
     }
 
@@ -238,7 +274,18 @@ final class OfflineUpgrade {
                         .isPresent())
                 .findFirst()
                 .map(id -> restart(restartOn(id, unusedTimeline()), id))
-                .orElse(List.of());
+                .orElseGet(() -> hasMismatch(primary) && standbys().stream().allMatch(this::cannotTakeOver)
+                        ? restart(restartOn(primary, leader().timeline()), primary)
+                        : List.of());
+    }
+
+    /** Known for certain, so that waiting for it would keep the cluster offline for ever. */
+    private boolean cannotTakeOver(InstanceId id) {
+        return !state.instance(id).orElseThrow().spec().mayLead()
+                || stopped(id)
+                        .flatMap(PostgresReport::position)
+                        .filter(position -> !isAtEnd(position))
+                        .isPresent();
     }
 
     /**
@@ -303,11 +350,17 @@ final class OfflineUpgrade {
                             ? "rolled back: %s, and the other members are cloned from it%s"
                                     .formatted(outcome, MajorUpgradeProgress.inventoryAdvice(plan.from()))
                             : "the upgrade was aborted, and %s: %s"
-                                    .formatted(outcome, upgrade.failure().orElse(""));
+                                    .formatted(outcome, upgrade.failure().orElse("") + damageWarning());
                     events.add(new MajorUpgradeEnded(upgrade.operation(), succeeded, summary, now));
                     return List.copyOf(events);
                 })
                 .orElse(List.of());
+    }
+
+    private String damageWarning() {
+        return hasMismatch(leader().instance())
+                ? "; no standby could take over, and the files written after linking may be damaged: check them with pg_amcheck"
+                : "";
     }
 
     private Leadership leader() {

@@ -92,18 +92,22 @@ public final class UpgradeOrders {
                         : Optional.empty());
     }
 
-    /** Hosts have no channel to each other: to whom the orchestrator passes this on. The archive goes only to a standby that is linking. */
+    /** Hosts have no channel to each other: to whom the orchestrator passes this on. The archive goes only to a standby that is linking or being verified. */
     public static Optional<InstanceId> recipient(ClusterState state, InstanceId from, UpgradeMessage message) {
         return current(state, message).flatMap(upgrade -> switch (message) {
             case UpgradeMessage.Fetch fetch ->
                 Optional.of(upgrade.plan().primary())
-                        .filter(_ -> fetch.by().equals(from) && upgrade.orders().get(from) == UpgradeStep.LINK);
+                        .filter(_ -> fetch.by().equals(from) && readsArchive(upgrade, from));
             case UpgradeMessage.Chunk chunk ->
                 Optional.of(chunk.to())
-                        .filter(to -> from.equals(upgrade.plan().primary())
-                                && upgrade.orders().get(to) == UpgradeStep.LINK);
+                        .filter(to -> from.equals(upgrade.plan().primary()) && readsArchive(upgrade, to));
             case UpgradeMessage.Order _, UpgradeMessage.Answer _ -> Optional.empty();
         });
+    }
+
+    private static boolean readsArchive(MajorUpgrade upgrade, InstanceId id) {
+        var step = upgrade.orders().get(id);
+        return step == UpgradeStep.LINK || step == UpgradeStep.VERIFY;
     }
 
     private static Optional<MajorUpgrade> current(ClusterState state, UpgradeMessage message) {

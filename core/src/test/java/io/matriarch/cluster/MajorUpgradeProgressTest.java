@@ -158,6 +158,52 @@ final class MajorUpgradeProgressTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"LINK, 2, false, true", "LINK, 2, true, false", "VERIFY, 3, false, false", "VERIFY, 3, true, false"})
+    void aStandbyThatDiffersIsCloned(UpgradeStep step, int seq, boolean quorum, boolean isUpgraded) {
+        var agents = started(quorum);
+        agents.mismatching.add(step + " " + seq);
+        agents.run();
+
+        assertThat(agents.cloned).containsExactly(seq);
+        assertThat(agents.newVersionStarted).isEqualTo(isUpgraded);
+        assertThat(agents.scene.recorded().toString())
+                .contains("will be cloned instead: data directory mismatch: base/5/100 is missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noStandbyIsClonedFromAPrimaryThatDiffersFromAll(boolean quorum) {
+        var agents = started(quorum);
+        agents.mismatching.addAll(List.of("LINK 2", "VERIFY 3"));
+
+        assertThat(agents.run().end().summary()).contains("base/5/100 is missing", "matriarch reinit");
+        assertThat(agents.cloned).isEmpty();
+        assertThat(agents.phase()).isEmpty();
+    }
+
+    @Test
+    void aPrimaryThatWasWrittenAfterLinkingIsReplacedAndCloned() {
+        var agents = started(true);
+        agents.failing.add("UPGRADE 1");
+        agents.mismatching.add("UNDO 1");
+
+        assertThat(agents.run().scene.state().isLedBy(instance(2))).isTrue();
+        assertThat(agents.cloned).containsExactly(1);
+        assertThat(agents.phase()).isEmpty();
+    }
+
+    @Test
+    void aPrimaryThatWasWrittenAfterLinkingRestartsWithAWarningIfAllStandbysLackWal() {
+        var agents = started(false);
+        agents.failing.add("UPGRADE 1");
+        agents.mismatching.add("UNDO 1");
+        agents.behind.addAll(List.of(2, 3));
+
+        assertThat(agents.run().end().summary()).contains("pg-test-1 is primary", "may be damaged");
+        assertThat(agents.cloned).isEmpty();
+    }
+
     @Test
     void aPrimaryThatCannotBeUndoneStaysStoppedAndAStandbyTakesOver() {
         var agents = started(true);
@@ -319,7 +365,7 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
-    void whileOfflineOtherCommandsAreRefusedAndTheArchiveGoesOnlyToWhoLinks() {
+    void whileOfflineOtherCommandsAreRefusedAndTheArchiveGoesOnlyToWhoReadsIt() {
         var agents = started(false);
         var scene = agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.LINKING))).scene;
         assertThat(refusal(scene, new ClusterCommand.Failover(Optional.empty(), true)))
@@ -331,6 +377,11 @@ final class MajorUpgradeProgressTest {
         assertThat(UpgradeOrders.recipient(
                         scene.state(), instance(1), new UpgradeMessage.Chunk(id, instance(2), 0, "")))
                 .contains(instance(2));
+        assertThat(UpgradeOrders.recipient(
+                        scene.state(), instance(1), new UpgradeMessage.Chunk(id, instance(3), 0, "")))
+                .contains(instance(3));
+        scene.happened(new MajorUpgradeStepEnded(
+                id, instance(3), StepResult.done(UpgradeStep.VERIFY, List.of()), scene.now()));
         assertThat(UpgradeOrders.recipient(
                         scene.state(), instance(1), new UpgradeMessage.Chunk(id, instance(3), 0, "")))
                 .isEmpty();

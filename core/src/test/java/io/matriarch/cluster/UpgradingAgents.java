@@ -48,6 +48,14 @@ final class UpgradingAgents {
     /** Steps that fail, as {@code LINK 2}. */
     final Set<String> failing = new TreeSet<>();
 
+    /** Steps that find a mismatch. */
+    final Set<String> mismatching = new TreeSet<>();
+
+    final Set<Integer> cloned = new TreeSet<>();
+
+    /** Members that stop before the end of the primary's WAL. */
+    final Set<Integer> behind = new TreeSet<>();
+
     final List<String> lostSlots = new ArrayList<>();
 
     /** Whether PostgreSQL 18 has ever been told to accept writes. */
@@ -126,14 +134,16 @@ final class UpgradingAgents {
     private void follow(int seq, Assignment assignment) {
         var wanted = scene.state().system().equals(Optional.of(NEW_SYSTEM)) ? Data.NEW : Data.OLD;
         if (assignment instanceof Assignment.Rest) {
-            scene.stopped(seq, END);
+            scene.stopped(seq, behind.contains(seq) ? "0/2000000" : END);
         } else if (assignment instanceof Assignment.Lead) {
             assertThat(data.get(seq)).as("the data of the primary %s", seq).isEqualTo(wanted);
             newVersionStarted |= wanted == Data.NEW;
             scene.leaderKeyHeldBy(seq).primaryAt(seq, END);
         } else {
             assertThat(data.get(seq)).as("the data of the standby %s", seq).isIn(wanted, Data.NONE);
-            data.put(seq, wanted);
+            if (data.put(seq, wanted) == Data.NONE) {
+                cloned.add(seq);
+            }
             scene.standbyAt(seq, END);
         }
     }
@@ -162,6 +172,10 @@ final class UpgradingAgents {
                         List.of(),
                         step == UpgradeStep.REHEARSE ? lostSlots : List.of(),
                         upgraded);
+        if (mismatching.contains(step + " " + seq)) {
+            data.put(seq, Data.OLD);
+            result = StepResult.mismatch(step, "base/5/100 is missing");
+        }
         var answer = new UpgradeMessage.Answer(order.upgrade(), result);
         scene.happened(UpgradeOrders.event(scene.state(), instance(seq), answer, scene.now())
                 .orElseThrow());

@@ -6,6 +6,7 @@ import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradedData;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,12 @@ final class LocalUpgrade implements UpgradeSteps {
     private static final int CHUNK_BYTES = 384 << 10;
 
     private static final int FIRST_KEEPING_STATISTICS = 18;
+
+    private static final String WRITTEN_AFTER_LINKING =
+            "relation files were written after pg_upgrade had linked them: ";
+
+    private static final String NO_MANIFEST =
+            "pg_upgrade was run by a release of Matriarch that did not check the linked files for writes";
 
     /** Told after another data directory may have taken the place of the one before. */
     @FunctionalInterface
@@ -94,7 +101,7 @@ final class LocalUpgrade implements UpgradeSteps {
                 case REHEARSE ->
                     rehearsal().rehearse(serverSockets(), order.upgrade().value());
                 case UPGRADE -> upgrade();
-                case VERIFY -> verify();
+                case VERIFY -> verify(archive);
                 case LINK -> link(archive);
                 case DISCARD -> discard();
                 case UNDO -> undo();
@@ -111,6 +118,7 @@ final class LocalUpgrade implements UpgradeSteps {
                         "%s is not a data directory of PostgreSQL %s".formatted(home.data(), order.from()));
             }
             var layout = new UpgradeLayout(home.data(), files, account);
+            directories.requireNoTablespaceFilesOf(order.to());
             layout.requireMovable();
             try {
                 return rehearsal()
@@ -131,17 +139,53 @@ final class LocalUpgrade implements UpgradeSteps {
             if (!last.wasPrimaryAtShutdown()) {
                 throw new IOException("the primary was not shut down cleanly: pg_control says " + last.state());
             }
+            var before = programs.controlData(home.data());
             directories.retireData();
+            writeCheck().recordFiles();
             programs.upgrade();
+            requireNoTransactionSince(before, programs);
+            var notes = requireUnchangedLinks();
             var archive = directories.archive();
-            UpgradeArchive.write(directories.old(), directories.fresh(), archive);
+            UpgradeArchive.write(directories.old(), directories.fresh(), before, archive);
             install(programs);
             var made = new UpgradedData(
                     programs.control(home.data()).system(),
                     last.checkpoint(),
                     Files.size(archive),
                     UpgradeArchive.sha256(archive));
-            return new StepResult(order.step(), Optional.empty(), List.of(), List.of(), Optional.of(made));
+            return new StepResult(order.step(), Optional.empty(), notes, List.of(), Optional.of(made));
+        }
+
+        /** pg_upgrade reads the next transaction ID before it starts the old server, so the new version would assign later ones again. */
+        private void requireNoTransactionSince(UpgradeControlData before, UpgradePrograms programs) throws IOException {
+            // pg_controldata reads the file only under its usual name.
+            var global = directories.work().resolve("global");
+            files.directory(global);
+            files.link(global.resolve("pg_control"), directories.disabledControlFile());
+            var next = programs.controlData(directories.work()).nextTransaction();
+            if (!next.equals(before.nextTransaction())) {
+                throw new IOException(
+                        "a transaction wrote to the old server during pg_upgrade: NextXID went from %s to %s"
+                                .formatted(before.nextTransaction(), next));
+            }
+        }
+
+        /** Returns notes. Without a standby the new server's writes do no harm, whereas an undo could not remove them. */
+        private List<String> requireUnchangedLinks() throws IOException {
+            var writes = writeCheck().writes();
+            if (writes.beforeLinking().isPresent()) {
+                throw new IOException("the old server wrote to relation files during pg_upgrade: "
+                        + writes.beforeLinking().get());
+            }
+            var late = writes.afterLinking().map(names -> WRITTEN_AFTER_LINKING + names);
+            if (late.isPresent() && settings.members().size() > 1) {
+                throw new IOException(late.get());
+            }
+            return late.stream().toList();
+        }
+
+        private UpgradeWriteCheck writeCheck() {
+            return new UpgradeWriteCheck(directories, files);
         }
 
         private void install(UpgradePrograms programs) throws IOException {
@@ -151,14 +195,32 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         /** The relation files of a standby that has stopped anywhere else differ from the primary's, and nothing would notice later. */
-        private StepResult verify() throws IOException {
+        private void requireLastCheckpoint() throws IOException {
             var own = programs().control(home.data());
             var wanted = upgraded().checkpoint();
             if (!own.isCleanlyShutDown() || !own.checkpoint().equals(wanted)) {
                 throw new IOException("its latest checkpoint is at %s (%s), the primary's at %s"
                         .formatted(own.checkpoint(), own.state(), wanted));
             }
-            return done();
+        }
+
+        /** A fallback that has the data can take over, even if it cannot be linked. */
+        private StepResult verify(Source source) throws IOException {
+            requireLastCheckpoint();
+            var differences = compare(new UpgradeDownload(source, upgraded().archiveBytes()));
+            var notes = differences.format().map(why -> "it will be cloned at --confirm: " + why).stream()
+                    .toList();
+            return differences
+                    .data()
+                    .map(why -> StepResult.mismatch(order.step(), why))
+                    .orElseGet(() -> StepResult.done(order.step(), notes));
+        }
+
+        private UpgradeManifest.Differences compare(InputStream archive) throws IOException {
+            try (archive) {
+                return UpgradeArchive.compare(archive, home.data(), programs().controlData(home.data()))
+                        .orElseGet(() -> new UpgradeManifest.Differences(Optional.empty(), Optional.of(NO_MANIFEST)));
+            }
         }
 
         private StepResult link(Source source) throws IOException {
@@ -166,8 +228,14 @@ final class LocalUpgrade implements UpgradeSteps {
                 return done();
             }
             directories.restoreOld();
-            verify();
+            requireLastCheckpoint();
+            directories.requireNoTablespaceFilesOf(order.to());
             fetch(source);
+            var differences = compare(Files.newInputStream(directories.archive()));
+            var difference = differences.data().or(differences::format);
+            if (difference.isPresent()) {
+                return StepResult.mismatch(order.step(), difference.get());
+            }
             directories.retireData();
             var fresh = directories.fresh();
             files.directory(fresh);
@@ -190,15 +258,7 @@ final class LocalUpgrade implements UpgradeSteps {
         private void fetch(Source source) throws IOException {
             var wanted = upgraded();
             try (var out = Files.newOutputStream(directories.archive())) {
-                var offset = 0L;
-                while (offset < wanted.archiveBytes()) {
-                    var chunk = source.from(offset);
-                    if (chunk.length == 0) {
-                        throw new IOException("the instance that ran pg_upgrade no longer has the new files");
-                    }
-                    out.write(chunk);
-                    offset += chunk.length;
-                }
+                new UpgradeDownload(source, wanted.archiveBytes()).transferTo(out);
             }
             if (!UpgradeArchive.sha256(directories.archive()).equals(wanted.archiveSha256())) {
                 throw new IOException("the archive of new files is damaged: its SHA-256 differs");
@@ -216,11 +276,13 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private StepResult undo() throws IOException {
+            var written = writeCheck().writesThatCannotBeUndone();
             directories.restoreOld();
             if (!directories.hasVersion(order.from())) {
                 throw new IOException("no data directory of PostgreSQL %s is left".formatted(order.from()));
             }
-            return done();
+            return written.map(names -> StepResult.mismatch(order.step(), WRITTEN_AFTER_LINKING + names))
+                    .orElseGet(this::done);
         }
 
         private StepResult setAside() throws IOException {
@@ -249,7 +311,7 @@ final class LocalUpgrade implements UpgradeSteps {
 
         /** One that fails does not keep the others from being updated. */
         private StepResult updateExtensions() throws IOException {
-            var updated = new ArrayList<String>();
+            var notes = new ArrayList<>(new UpgradeSubscriptions(queries, order.from()).notesAfter());
             var failures = new ArrayList<String>();
             for (var database : queries.databases()) {
                 var outdated = queries.column(
@@ -258,14 +320,14 @@ final class LocalUpgrade implements UpgradeSteps {
                 for (var name : outdated) {
                     try {
                         queries.execute(database, "ALTER EXTENSION %s UPDATE".formatted(Quoting.identifier(name)));
-                        updated.add("updated %s in %s".formatted(name, database));
+                        notes.add("updated %s in %s".formatted(name, database));
                     } catch (IOException failure) {
                         failures.add(name + " in " + failure.getMessage());
                     }
                 }
             }
             var failure = Optional.of(String.join("; ", failures)).filter(_ -> !failures.isEmpty());
-            return new StepResult(order.step(), failure, updated, List.of(), Optional.empty());
+            return new StepResult(order.step(), failure, notes, List.of(), Optional.empty());
         }
 
         private StepResult clean() throws IOException {

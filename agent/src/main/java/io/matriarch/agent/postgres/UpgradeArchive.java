@@ -1,26 +1,27 @@
 package io.matriarch.agent.postgres;
 
 import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Set;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
@@ -34,6 +35,9 @@ final class UpgradeArchive {
     /** A line for each link: its path in the new data directory, a tab, and the path in the old one. */
     private static final String LINKS = "matriarch.links";
 
+    /** The {@link UpgradeManifest}. It is the first entry, so that the fallback need not fetch the others. */
+    private static final String MANIFEST = "matriarch.manifest";
+
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** The first segment of a main fork. A standby may lack any other: free space maps and empty pages are not in the WAL. */
@@ -41,30 +45,52 @@ final class UpgradeArchive {
 
     private UpgradeArchive() {}
 
-    static void write(Path old, Path fresh, Path archive) throws IOException {
-        var before = new HashMap<Object, Path>();
-        walk(old, (path, attributes) -> before.put(attributes.fileKey(), old.relativize(path)));
-        var links = new StringBuilder();
-        try (var zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(archive), BUFFER_BYTES))) {
+    static void write(Path oldData, Path newData, UpgradeControlData control, Path archive) throws IOException {
+        var old = new UpgradeFileTree(oldData);
+        var fresh = new UpgradeFileTree(newData);
+        try (var zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(archive), BUFFER_BYTES));
+                var text = new OutputStreamWriter(zip, StandardCharsets.UTF_8)) {
             zip.setLevel(Deflater.BEST_SPEED);
-            walk(fresh, (path, attributes) -> {
-                var name = fresh.relativize(path);
-                var source = before.get(attributes.fileKey());
+            zip.putNextEntry(new ZipEntry(MANIFEST));
+            UpgradeManifest.write(oldData, newData, control, text);
+            text.flush();
+            fresh.walk((name, attributes) -> {
                 if (!isForStandbys(name, attributes)) {
                     return;
                 }
                 if (attributes.isDirectory()) {
                     zip.putNextEntry(new ZipEntry(name + "/"));
-                } else if (source == null) {
+                } else if (fresh.linkIn(old, name).isEmpty()) {
                     zip.putNextEntry(new ZipEntry(name.toString()));
-                    Files.copy(path, zip);
-                } else if (!isUnlogged(path)) {
-                    links.append(name).append('\t').append(source).append('\n');
+                    Files.copy(fresh.resolve(name), zip);
                 }
             });
             zip.putNextEntry(new ZipEntry(LINKS));
-            zip.write(links.toString().getBytes(StandardCharsets.UTF_8));
+            fresh.walkRelationFiles((name, _) -> {
+                var source = fresh.linkIn(old, name);
+                if (source.isPresent() && !fresh.isUnlogged(name)) {
+                    text.write(name + "\t" + source.get() + "\n");
+                }
+            });
         }
+    }
+
+    /** Compares a standby's data directory with the primary's. Empty for the archive of a release that wrote no manifest. */
+    static Optional<UpgradeManifest.Differences> compare(InputStream archive, Path standby, UpgradeControlData control)
+            throws IOException {
+        try (var zip = new ZipInputStream(archive)) {
+            var first = zip.getNextEntry();
+            if (first == null) {
+                throw new IOException("the archive of new files is damaged: it has no entry");
+            }
+            return first.getName().equals(MANIFEST)
+                    ? Optional.of(UpgradeManifest.compare(lines(zip), standby, control))
+                    : Optional.empty();
+        }
+    }
+
+    private static BufferedReader lines(InputStream in) {
+        return new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
     }
 
     /** Each member keeps its own configuration and slots. */
@@ -75,55 +101,6 @@ final class UpgradeArchive {
                     : name.toString().equals("PG_VERSION");
         }
         return !name.startsWith("pg_replslot");
-    }
-
-    /** A standby has only the init fork of such a relation, which pg_upgrade writes anew. */
-    private static boolean isUnlogged(Path file) {
-        return Files.exists(file.resolveSibling(file.getFileName().toString().replaceFirst("[._].*", "") + "_init"));
-    }
-
-    @FunctionalInterface
-    private interface Visit {
-        void accept(Path path, BasicFileAttributes attributes) throws IOException;
-    }
-
-    /** Follows the links to WAL and tablespaces. A tablespace's location has the files of both versions: only this one's are visited. */
-    private static void walk(Path data, Visit visit) throws IOException {
-        var own = "PG_%s_".formatted(UpgradeDirectories.version(data).orElse(0));
-        Files.walkFileTree(data, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
-                    throws IOException {
-                if (isForeign(directory)) {
-                    return FileVisitResult.SKIP_SUBTREE;
-                }
-                visit.accept(directory, attributes);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                if (attributes.isRegularFile() && !isForeign(file)) {
-                    visit.accept(file, attributes);
-                }
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (isForeign(file) || file.endsWith("lost+found")) {
-                    return FileVisitResult.CONTINUE;
-                }
-                throw failure;
-            }
-
-            private boolean isForeign(Path path) {
-                var name = data.relativize(path);
-                return name.getNameCount() == 3
-                        && name.startsWith("pg_tblspc")
-                        && !name.getFileName().toString().startsWith(own);
-            }
-        });
     }
 
     /** Fills {@code fresh}, which has its links to WAL and tablespaces already. Nothing is synced. */
@@ -138,8 +115,8 @@ final class UpgradeArchive {
                 }
                 try (var in = zip.getInputStream(entry)) {
                     if (entry.getName().equals(LINKS)) {
-                        link(new String(in.readAllBytes(), StandardCharsets.UTF_8), old, fresh);
-                    } else {
+                        link(lines(in), old, fresh);
+                    } else if (!entry.getName().equals(MANIFEST)) {
                         Files.deleteIfExists(target);
                         account.own(Files.createFile(target, privately));
                         try (var out = Files.newOutputStream(target)) {
@@ -151,8 +128,8 @@ final class UpgradeArchive {
         }
     }
 
-    private static void link(String links, Path old, Path fresh) throws IOException {
-        for (var line : links.lines().toList()) {
+    private static void link(BufferedReader links, Path old, Path fresh) throws IOException {
+        for (var line = links.readLine(); line != null; line = links.readLine()) {
             var names = line.split("\t", 2);
             var source = inside(old, names[1]);
             if (Files.exists(source)) {

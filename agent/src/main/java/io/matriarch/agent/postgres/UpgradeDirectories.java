@@ -43,6 +43,11 @@ final class UpgradeDirectories {
         return sibling("old");
     }
 
+    /** The name that pg_upgrade gives the old pg_control just before it links. */
+    Path disabledControlFile() {
+        return old().resolve("global/pg_control.old");
+    }
+
     Path fresh() {
         return sibling("new");
     }
@@ -89,6 +94,17 @@ final class UpgradeDirectories {
         var left = new Processes(data, waiting).all();
         if (!left.isEmpty()) {
             throw new IOException("processes are still running in the data directory: " + left);
+        }
+    }
+
+    /** A leftover fork or segment would become part of the relation that is linked beside it. */
+    void requireNoTablespaceFilesOf(int major) throws IOException {
+        for (var link : Tablespaces.links(data).keySet()) {
+            var left = ServerFiles.siblings(link.resolve("PG_" + major), "_");
+            if (!left.isEmpty()) {
+                throw new IOException("%s already exists; move it out of the tablespace"
+                        .formatted(left.getFirst().toRealPath()));
+            }
         }
     }
 
@@ -140,7 +156,7 @@ final class UpgradeDirectories {
             files.rename(data, fresh());
         }
         if (Files.exists(old())) {
-            var disabled = old().resolve("global/pg_control.old");
+            var disabled = disabledControlFile();
             if (Files.exists(disabled)) {
                 files.rename(disabled, old().resolve("global/pg_control"));
             }

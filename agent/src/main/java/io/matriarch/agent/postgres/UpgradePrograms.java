@@ -24,6 +24,13 @@ final class UpgradePrograms {
 
     private static final int QUOTED_CHARACTERS = 1_500;
     private static final int FIRST_WITH_CHECKSUMS_BY_DEFAULT = 18;
+    private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
+
+    /**
+     * For every server that is started during an upgrade. pg_upgrade turns off autovacuum, but not the workers of extensions, and those of
+     * subscriptions only from PostgreSQL 17 on. The libraries stay loaded, because the schema may need them.
+     */
+    static final String NO_BACKGROUND_WORKERS = "max_worker_processes=0";
 
     /** What restoring the schema needs, and what pg_control tells the standbys. */
     static final List<String> CARRIED_SETTINGS = List.of(
@@ -43,7 +50,8 @@ final class UpgradePrograms {
      * socket is in a private directory, and the two relative paths are in {@link UpgradeDirectories#work}.
      */
     private static final String OLD_SERVER_OPTIONS = "-c archive_command= -c synchronous_standby_names= -c ssl=off"
-            + " -c logging_collector=off -c hba_file=pg_hba.conf -c ident_file=pg_ident.conf";
+            + " -c logging_collector=off -c hba_file=pg_hba.conf -c ident_file=pg_ident.conf -c "
+            + NO_BACKGROUND_WORKERS;
 
     private final UpgradeDirectories directories;
     private final Programs old;
@@ -112,11 +120,16 @@ final class UpgradePrograms {
                         "--old-port=" + PORT,
                         "--new-port=" + PORT,
                         "--old-options=" + OLD_SERVER_OPTIONS));
+        // Standbys take their least max_worker_processes from pg_control, which now says 0. Single-user mode corrects
+        // it and starts no worker.
+        run("postgres", List.of("--single", "-F", "-D", directories.fresh().toString(), "template1"));
     }
 
     private void pgUpgrade(Path from, List<String> more) throws IOException {
         var words = new ArrayList<>(List.of(
+                fresh.of("pg_upgrade").toString(),
                 "--link",
+                "--new-options=-c " + NO_BACKGROUND_WORKERS,
                 "--old-bindir=" + old.directory(),
                 "--new-bindir=" + fresh.directory(),
                 "--old-datadir=" + from,
@@ -124,8 +137,10 @@ final class UpgradePrograms {
                 "--username=" + Configuration.SUPERUSER,
                 "--socketdir=" + sockets));
         words.addAll(more);
+        // As an option of the session it overrides ALTER DATABASE and ALTER ROLE.
+        var noTriggers = old.major() >= FIRST_WITH_LOGIN_TRIGGERS ? " -c event_triggers=off" : "";
         try {
-            run("pg_upgrade", words);
+            output(words, Map.of("PGOPTIONS", AgentSession.OPTIONS + noTriggers));
         } catch (IOException failed) {
             throw new IOException(failed.getMessage() + reports(), failed);
         }
@@ -174,6 +189,11 @@ final class UpgradePrograms {
         }
     }
 
+    /** Of a data directory of the old version. */
+    UpgradeControlData controlData(Path data) throws IOException {
+        return new UpgradeControlData(output(List.of(old.of("pg_controldata").toString(), data.toString())));
+    }
+
     /** A program of the new version. */
     void run(String program, List<String> arguments) throws IOException {
         output(Stream.concat(Stream.of(fresh.of(program).toString()), arguments.stream())
@@ -181,8 +201,12 @@ final class UpgradePrograms {
     }
 
     String output(List<String> words) throws IOException {
+        return output(words, Map.of());
+    }
+
+    private String output(List<String> words, Map<String, String> environment) throws IOException {
         var program = Path.of(words.getFirst()).getFileName();
-        return switch (commands.run(words, LONGEST)) {
+        return switch (commands.run(words, environment, LONGEST, _ -> {})) {
             case Commands.Ran.Exited exited when exited.succeeded() -> exited.output();
             case Commands.Ran.Exited exited ->
                 throw new IOException("%s exited with code %s: %s"

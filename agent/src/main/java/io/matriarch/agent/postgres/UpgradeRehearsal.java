@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Finds, while the server runs, what would make a major upgrade fail; and prepares the data directory that pg_upgrade is to fill. */
 final class UpgradeRehearsal {
 
-    /** Before this version pg_upgrade carries no logical slot and no subscription state over. */
+    /** Before this version pg_upgrade carries no logical slot over. */
     private static final int FIRST_WITH_SLOT_MIGRATION = 17;
 
     private static final String SETTINGS = """
@@ -103,12 +103,7 @@ final class UpgradeRehearsal {
         // Both leave less to write while clients wait.
         programs.sync(directories.fresh());
         queries.execute(Configuration.SUPERUSER, "CHECKPOINT");
-        var notes = new ArrayList<String>();
-        if (from < FIRST_WITH_SLOT_MIGRATION) {
-            queries.column(Configuration.SUPERUSER, "SELECT subname FROM pg_catalog.pg_subscription")
-                    .forEach(name ->
-                            notes.add("the subscription %s will be disabled and lose its position".formatted(name)));
-        }
+        var notes = new UpgradeSubscriptions(queries, from).notesBefore();
         return new StepResult(UpgradeStep.REHEARSE, Optional.empty(), notes, lostSlots, Optional.empty());
     }
 
@@ -185,6 +180,7 @@ final class UpgradeRehearsal {
                         "unix_socket_directories = "
                                 + Quoting.setting(programs.sockets().toString()),
                         "fsync = off",
+                        UpgradePrograms.NO_BACKGROUND_WORKERS,
                         "autovacuum = off"),
                 StandardOpenOption.APPEND);
         var log = scratch.resolve("server.log");

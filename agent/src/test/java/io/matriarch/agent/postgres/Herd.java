@@ -154,6 +154,17 @@ final class Herd implements AutoCloseable {
             ClusterSettings declared,
             SortedMap<RoleName, Secret> passwords,
             BackupSecrets backupSecrets) {
+        return of(size, deeper, declared, passwords, backupSecrets, PROGRAMS);
+    }
+
+    /** The same, with these bin directories. */
+    static Herd of(
+            int size,
+            String deeper,
+            ClusterSettings declared,
+            SortedMap<RoleName, Secret> passwords,
+            BackupSecrets backupSecrets,
+            List<String> programs) {
         try {
             var directory = Files.createTempDirectory(
                     "herd-", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
@@ -177,7 +188,7 @@ final class Herd implements AutoCloseable {
                         backupSecrets,
                         new TreeMap<>(),
                         Optional.empty());
-                var home = Home.below(directory.resolve(deeper), member.instance(), PROGRAMS);
+                var home = Home.below(directory.resolve(deeper), member.instance(), programs);
                 herd.animals.add(new Animal(server(home, own), own, home));
             }
             return herd;

@@ -9,7 +9,12 @@ import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +24,12 @@ final class UpgradeFilesTest {
 
     private static final OsAccount ACCOUNT = OsAccount.ofThisProcess();
     private static final ServerFiles FILES = new ServerFiles(ACCOUNT);
+
+    private static final int BLOCK_BYTES = 32;
+    private static final UpgradeControlData CONTROL = new UpgradeControlData(
+            Stream.concat(UpgradeControlData.HISTORY.stream(), UpgradeControlData.FORMAT.stream())
+                    .map(label -> label + ": " + BLOCK_BYTES)
+                    .collect(Collectors.joining("\n")));
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit fills it in
@@ -52,7 +63,7 @@ final class UpgradeFilesTest {
             Files.createLink(link, write(old.resolve(name.formatted(15)), "of the primary"));
         }
         var archive = root.resolve("archive.zip");
-        UpgradeArchive.write(old, fresh, archive);
+        UpgradeArchive.write(old, fresh, CONTROL, archive);
         return archive;
     }
 
@@ -83,6 +94,83 @@ final class UpgradeFilesTest {
 
         assertThatThrownBy(() -> UpgradeArchive.apply(archive, old, fresh, FILES, ACCOUNT))
                 .hasMessageContaining("lacks the relation file");
+    }
+
+    @Test
+    void aMissingTablespaceAndAnotherTimelineAreDifferences() throws IOException {
+        var old = data("standby", "old", 15);
+        Files.delete(old.resolve("pg_tblspc/9"));
+        var control = new UpgradeControlData(CONTROL.output().replace("TimeLineID: 32", "TimeLineID: 7"));
+
+        var differences = UpgradeArchive.compare(Files.newInputStream(archiveOfPrimary()), old, control);
+
+        assertThat(differences.orElseThrow().data().orElseThrow())
+                .contains("TimeLineID\" as 7 (primary: 32)", "the tablespace pg_tblspc/9 is missing")
+                .endsWith("and 1 more");
+    }
+
+    @Test
+    void anArchiveWithoutAManifestProvesNothing() throws IOException {
+        var archive = root.resolve("archive.zip");
+        try (var zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            zip.putNextEntry(new ZipEntry("matriarch.links"));
+        }
+
+        assertThat(UpgradeArchive.compare(Files.newInputStream(archive), root, CONTROL))
+                .isEmpty();
+    }
+
+    @Test
+    void aForkEndsAtItsLastUsedPageInAnySegment() throws IOException {
+        var used = "x".repeat(BLOCK_BYTES);
+        var unused = "\0".repeat(BLOCK_BYTES);
+        var fork = new RelationFork(write(root.resolve("100"), used + unused), BLOCK_BYTES);
+        write(root.resolve("100.1"), unused + unused);
+        assertThat(fork.usedBlocks()).isEqualTo(1);
+
+        write(root.resolve("100.2"), used + unused);
+        assertThat(fork.usedBlocks()).isEqualTo(5);
+        assertThat(fork.blocks()).isEqualTo(6);
+
+        Files.delete(root.resolve("100.1"));
+        assertThat(fork.usedBlocks()).isEqualTo(1);
+    }
+
+    @Test
+    void writesToLinkedFilesAreToldApartByTheOldServersShutdown() throws IOException {
+        var directories = new UpgradeDirectories(
+                root.resolve("host/data"), new OperationId("op"), FILES, new Waiting(Ticker.system(), Pause.real()));
+        var old = data("host", directories.old().getFileName().toString(), 15);
+        var fresh = data("host", directories.fresh().getFileName().toString(), 18);
+        Files.createDirectories(directories.work());
+        Files.createDirectories(fresh.resolve("base/5"));
+        for (var name : List.of("base/5/100", "base/5/200", "base/5/300")) {
+            Files.createLink(fresh.resolve(name), write(old.resolve(name), "rows"));
+        }
+        var catalog = write(old.resolve("base/5/1259"), "catalog");
+        var check = new UpgradeWriteCheck(directories, FILES);
+        check.recordFiles();
+
+        Files.setLastModifiedTime(catalog, FileTime.fromMillis(1_000));
+        Files.setLastModifiedTime(old.resolve("base/5/100"), FileTime.fromMillis(1_000));
+        Files.setLastModifiedTime(write(directories.disabledControlFile(), ""), FileTime.fromMillis(2_000));
+        Files.setLastModifiedTime(fresh.resolve("base/5/200"), FileTime.fromMillis(3_000));
+
+        assertThat(check.writes().beforeLinking()).contains("base/5/100");
+        assertThat(check.writesThatCannotBeUndone()).contains("base/5/200");
+        directories.restoreOld();
+        assertThat(check.writesThatCannotBeUndone()).contains("base/5/200");
+    }
+
+    @Test
+    void leftoversOfTheNewVersionInATablespaceAreRefused() throws IOException {
+        var directories = new UpgradeDirectories(
+                data("host", "data", 15), new OperationId("op"), FILES, new Waiting(Ticker.system(), Pause.real()));
+        write(root.resolve("host/space/PG_18_1/5/300_vm"), "stale");
+
+        directories.requireNoTablespaceFilesOf(17);
+        assertThatThrownBy(() -> directories.requireNoTablespaceFilesOf(18))
+                .hasMessageContaining("space/PG_18_1 already exists");
     }
 
     @Test

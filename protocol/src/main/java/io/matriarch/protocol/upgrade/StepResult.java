@@ -19,6 +19,9 @@ public record StepResult(
         List<String> lostSlots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradedData> upgraded) {
 
+    /** Stored in the journal as the start of a failure, so that earlier releases read it as any other. */
+    private static final String MISMATCH = "data directory mismatch: ";
+
     public StepResult {
         notes = List.copyOf(notes);
         lostSlots = List.copyOf(lostSlots);
@@ -26,6 +29,16 @@ public record StepResult(
 
     public static StepResult done(UpgradeStep step, List<String> notes) {
         return new StepResult(step, Optional.empty(), notes, List.of(), Optional.empty());
+    }
+
+    /** A failure after which only a clone makes the member equal to the others. Its old data directory is in place. */
+    public static StepResult mismatch(UpgradeStep step, String difference) {
+        return failed(step, MISMATCH + difference);
+    }
+
+    /** Whether this is a {@link #mismatch}. */
+    public boolean foundMismatch() {
+        return failure.filter(why -> why.startsWith(MISMATCH)).isPresent();
     }
 
     public static StepResult failed(UpgradeStep step, String why) {

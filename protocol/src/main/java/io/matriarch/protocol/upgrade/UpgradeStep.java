@@ -8,7 +8,7 @@ public enum UpgradeStep {
     REHEARSE("rehearsal"),
     /** On the primary: {@code pg_upgrade --link}, and the archive of the new files for the standbys. */
     UPGRADE("pg_upgrade"),
-    /** On the fallback: compares its last checkpoint with the primary's, and changes nothing. */
+    /** On the fallback: compares its last checkpoint and its relation files with the primary's, and changes nothing. */
     VERIFY("verification"),
     /** On a standby: builds the new data directory from the primary's archive and links to its own relation files. */
     LINK("linking"),

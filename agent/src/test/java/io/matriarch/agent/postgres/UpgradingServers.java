@@ -1,0 +1,118 @@
+package io.matriarch.agent.postgres;
+
+import static io.matriarch.agent.postgres.Herd.assertDone;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.matriarch.protocol.agent.BackupSecrets;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradeMessage;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import io.matriarch.protocol.upgrade.UpgradedData;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A real primary and standby, on which a test orders the steps of an upgrade to PostgreSQL 18 as an orchestrator would. */
+final class UpgradingServers implements AutoCloseable {
+
+    static final int TO = 18;
+    private static final OperationId UPGRADE = new OperationId("op");
+
+    final Herd herd;
+    final Herd.Animal primary;
+    final Herd.Animal standby;
+    private final int from;
+    private Optional<UpgradedData> upgraded = Optional.empty();
+
+    UpgradingServers(int from, Path newBin, Map<String, String> parameters) throws IOException {
+        this.from = from;
+        var usual = ClusterSettings.defaults().withMajorVersion(from);
+        var declared = Herd.declared(usual, usual.port(), List.of(), List.of(), new TreeMap<>(parameters));
+        herd = Herd.of(
+                2,
+                "",
+                declared,
+                new TreeMap<>(),
+                BackupSecrets.NONE,
+                List.of(newBin.toString(), bin(from).toString()));
+        primary = herd.member(1);
+        standby = herd.member(2);
+    }
+
+    /** Where scripts/postgresql-versions.sh looks. Without that version the test is skipped. */
+    static Path bin(int major) throws IOException {
+        var cache = System.getenv()
+                .getOrDefault(
+                        "MATRIARCH_POSTGRESQL_CACHE",
+                        "/var/tmp/matriarch-postgresql-" + Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+        var found = Stream.of("/usr/lib/postgresql/", "/usr/pgsql-", cache + "/")
+                .map(prefix -> Path.of(prefix + major, "bin"))
+                .filter(bin -> Files.isExecutable(bin.resolve("pg_upgrade")))
+                .findFirst();
+        assumeTrue(found.isPresent(), "PostgreSQL %s is not installed; ./dev matrix installs it".formatted(major));
+        return found.orElseThrow();
+    }
+
+    void build() {
+        herd.bootstrap(1);
+        herd.join(2, 1);
+    }
+
+    StepResult run(Herd.Animal member, UpgradeStep step) {
+        var order = new UpgradeMessage.Order(UPGRADE, new Epoch(1), step, from, TO, upgraded);
+        var result = member.server()
+                .upgrade()
+                .run(
+                        order,
+                        member.settings(),
+                        offset -> primary.server().upgrade().chunk(UPGRADE, offset));
+        upgraded = upgraded.or(result::upgraded);
+        return result;
+    }
+
+    /** Returns the step's notes. */
+    String succeeds(Herd.Animal member, UpgradeStep step) {
+        var result = run(member, step);
+        assertThat(result.failure()).as(step.word()).isEmpty();
+        return String.join("\n", result.notes());
+    }
+
+    void stop() throws IOException {
+        assertDone(primary.server().stop(Herd.LIMIT));
+        var checkpoint = control(primary).checkpoint();
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(standby.query("SELECT pg_last_wal_replay_lsn() > '%s'".formatted(checkpoint)))
+                        .isEqualTo("t"));
+        assertDone(standby.server().stop(Herd.LIMIT));
+    }
+
+    void start() {
+        assertDone(primary.server().startPrimary());
+        Herd.awaitState(primary, ServerState.RUNNING);
+        assertDone(primary.server().converge());
+        assertDone(standby.server().startStandby(primary.asUpstream()));
+        herd.awaitStreaming(2, 1);
+    }
+
+    static ControlFile control(Herd.Animal member) throws IOException {
+        return ControlBytes.read(member.home().data().resolve("global/pg_control"))
+                .orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        herd.close();
+    }
+}
