@@ -186,9 +186,7 @@ final class MajorUpgradeSystemIT {
             var name = "differs-" + standby;
             try (var writer = cluster.writer(primary, name)) {
                 var end = duringPgUpgrade(() -> {
-                    cluster.await(
-                            "the standby's shutdown",
-                            () -> Files.notExists(cluster.home(standby).resolve("data/postmaster.pid")));
+                    cluster.await("the standby's shutdown", () -> isShutDown(standby));
                     Files.write(file, new byte[0]);
                 });
                 assertThat(end).contains(file.getFileName() + " has 0 blocks in use", standby + " will be cloned");
@@ -339,6 +337,15 @@ final class MajorUpgradeSystemIT {
         var end = cluster.awaitEnd(from).toString();
         System.out.println(end);
         return end;
+    }
+
+    private boolean isShutDown(LabHost standby) {
+        return Programs.output(List.of(
+                        "env",
+                        "LC_ALL=C",
+                        cluster.binaries.bin(15).resolve("pg_controldata").toString(),
+                        cluster.home(standby).resolve("data").toString()))
+                .contains("shut down in recovery");
     }
 
     private Path tableFile(LabHost host) throws Exception {
