@@ -74,6 +74,55 @@ public record AgentState(
         troubles = List.copyOf(troubles);
     }
 
+    /** The constructor of the first release: the replication lag is unknown, and no primary is being probed. */
+    public AgentState(
+            AgentConfig config,
+            Pledge pledge,
+            Pledge saved,
+            List<Long> channels,
+            Holding holding,
+            Acknowledging acknowledging,
+            Canary canary,
+            Accord accord,
+            ServerView server,
+            Duty duty,
+            Repair repair,
+            List<Errand> errands,
+            Archive archive,
+            Watch watch,
+            Optional<String> obstacle,
+            List<String> troubles,
+            Optional<Long> deadlineNanos,
+            Optional<Long> guardedNanos,
+            Quiet quiet,
+            long lastId,
+            long seed) {
+        this(
+                config,
+                pledge,
+                saved,
+                channels,
+                holding,
+                acknowledging,
+                canary,
+                ReplicationLag.unknown(server.sinceNanos()),
+                PrimaryProbe.none(server.sinceNanos()),
+                accord,
+                server,
+                duty,
+                repair,
+                errands,
+                archive,
+                watch,
+                obstacle,
+                troubles,
+                deadlineNanos,
+                guardedNanos,
+                quiet,
+                lastId,
+                seed);
+    }
+
     /**
      * An agent that has just started and has seen nothing.
      *
