@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import static io.matriarch.agent.AgentProcesses.EXPIRING;
+import static io.matriarch.agent.AgentProcesses.LASTING;
 import static io.matriarch.agent.AgentProcesses.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +9,6 @@ import io.matriarch.agent.AgentProcesses.Agent;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,15 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real agents, PostgreSQLs and etcd; the test is the orchestrator. */
 class AgentIT {
 
-    /** An agent that is killed has to be back within the ttl, and a machine that is busy takes seconds to start one. */
-    private static final LeaseTimings TIMINGS =
-            new LeaseTimings(Duration.ofSeconds(14), Duration.ofMillis(700), Duration.ofSeconds(1));
-
     private final TestEtcd etcd = TestEtcd.single();
-    private final AgentProcesses agents;
+    private AgentProcesses agents;
 
     AgentIT() throws IOException {
-        agents = AgentProcesses.of(3, etcd.endpoints(), TIMINGS);
+        agents = AgentProcesses.of(3, etcd.endpoints(), LASTING);
+    }
+
+    private void useExpiringLease() throws IOException {
+        agents.close();
+        agents = AgentProcesses.of(3, etcd.endpoints(), EXPIRING);
     }
 
     @AfterEach
@@ -124,10 +127,11 @@ class AgentIT {
 
     @Test
     void aNewAgentAdoptsTheServerAndKeepsTheLease() throws Exception {
+        agents.get(1).prepareSpare();
         var agent = leader();
         var postmaster = agent.postmaster();
         agent.killAgent();
-        agent.start();
+        agent.resumeInSpare();
         agent.channel().awaitReport(LIMIT, AgentIT::leads);
         assertThat(agent.postmaster()).as("not restarted").isEqualTo(postmaster);
         // An adopted postmaster is no child of the new agent, and is watched all the same.
@@ -273,14 +277,15 @@ class AgentIT {
 
     @Test
     void killsPostgresBeforeTheLeaseCanRunOutWhenEtcdIsFrozen() throws Exception {
+        useExpiringLease();
         var agent = leader();
         var postmaster = agent.postmaster();
         etcd.freeze();
         var frozen = System.nanoTime();
         Eventually.within(
-                TIMINGS.ttl(),
+                EXPIRING.ttl(),
                 () -> !ProcessHandle.of(postmaster).map(ProcessHandle::isAlive).orElse(false));
-        assertThat(Duration.ofNanos(System.nanoTime() - frozen)).isLessThan(TIMINGS.ttl());
+        assertThat(Duration.ofNanos(System.nanoTime() - frozen)).isLessThan(EXPIRING.ttl());
         assertThat(agent.rest("/primary")).isEqualTo(503);
         etcd.thaw();
         agent.channel().awaitReport(LIMIT, AgentIT::leads);
@@ -288,6 +293,7 @@ class AgentIT {
 
     @Test
     void goesOnWithoutEtcdAsLongAsAStandbyAcknowledges() throws Exception {
+        useExpiringLease();
         var one = leader();
         var system = system(one);
         var two = agents.get(2).start();
@@ -317,9 +323,10 @@ class AgentIT {
         var postmaster = one.postmaster();
 
         etcd.freeze();
-        var until = System.nanoTime() + TIMINGS.ttl().multipliedBy(2).toNanos();
+        var until = System.nanoTime() + EXPIRING.ttl().multipliedBy(2).toNanos();
         while (System.nanoTime() - until < 0) {
             assertThat(one.accepts("INSERT INTO t VALUES (1)")).isTrue();
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
         assertThat(one.postmaster()).isEqualTo(postmaster);
         assertThat(one.rest("/primary")).isEqualTo(200);
@@ -327,21 +334,25 @@ class AgentIT {
         two.killAgent();
         two.killPostmaster();
         Eventually.within(
-                TIMINGS.ttl(),
+                EXPIRING.ttl(),
                 () -> !ProcessHandle.of(postmaster).map(ProcessHandle::isAlive).orElse(false));
         etcd.thaw();
     }
 
     @Test
     void goesOnWithoutEtcdWhileAllOthersPromiseToTakeNoKey() throws Exception {
+        useExpiringLease();
         var one = leader();
         assertThat(one.accepts("CREATE TABLE t (i int)")).isTrue();
         // They need no server to make a promise.
         var others = List.of(agents.get(2).start(), agents.get(3).start());
+        for (var other : others) {
+            other.channel().awaitReport(LIMIT, report -> report.postgres().isStopped());
+        }
         var postmaster = one.postmaster();
 
         etcd.freeze();
-        var until = System.nanoTime() + TIMINGS.ttl().toNanos();
+        var until = System.nanoTime() + EXPIRING.ttl().toNanos();
         var asked = Optional.<Appeal>empty();
         while (System.nanoTime() - until < 0) {
             asked = Optional.of(promised(one, others, asked));
@@ -431,7 +442,7 @@ class AgentIT {
             assertThat(patronictl(configuration, "list", "--format", "json"))
                     .contains("\"Member\": \"pg-agents-1\"", "\"Role\": \"Leader\"", "\"State\": \"running\"");
             assertThat(patronictl(configuration, "show-config"))
-                    .contains("ttl: " + TIMINGS.ttl().toSeconds());
+                    .contains("ttl: " + LASTING.ttl().toSeconds());
         });
         patronictl(configuration, "history");
     }

@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -43,6 +44,14 @@ import org.jspecify.annotations.Nullable;
 final class AgentProcesses implements AutoCloseable {
 
     static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** For tests that wait for the write deadline. They must start no JVM and no etcd while it approaches. */
+    static final LeaseTimings EXPIRING =
+            new LeaseTimings(Duration.ofSeconds(14), Duration.ofMillis(700), Duration.ofSeconds(1));
+
+    /** For all other tests: the lease ends only when it is released. */
+    static final LeaseTimings LASTING = new LeaseTimings(Duration.ofDays(1), EXPIRING.renewEvery(), EXPIRING.margin());
+
     private static final ClusterName CLUSTER = new ClusterName("pg-agents");
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
@@ -149,6 +158,7 @@ final class AgentProcesses implements AutoCloseable {
         final AgentConfig config;
         private final Path home;
         private @Nullable Process process;
+        private @Nullable Process spare;
         private @Nullable TestChannel channel;
 
         private Agent(Path base, AgentConfig config) {
@@ -162,7 +172,41 @@ final class AgentProcesses implements AutoCloseable {
         }
 
         Agent start(AgentConfig with) throws IOException {
-            return awaitAttached(launch(with, List.of()));
+            return awaitAttached(launch(AgentMain.class, with, List.of()));
+        }
+
+        /** Starts the JVM of the next agent. To be called before {@link #start}. */
+        void prepareSpare() throws IOException, InterruptedException {
+            spare = launch(SpareAgent.class, config, List.of());
+            awaitAttached(spare)
+                    .channel()
+                    .awaitReport(LIMIT, report -> report.postgres().isStopped());
+            Eventually.within(LIMIT, () -> story().contains("started the watchdog"));
+            channel().say(new ToAgent.Retire(false));
+            Eventually.within(LIMIT, () -> Files.exists(home.resolve("agent").resolve(SpareAgent.READY)));
+        }
+
+        /** Continues in that JVM after a primary's agent was killed. Returns when it has extended the write deadline. */
+        void resumeInSpare() throws IOException {
+            var inherited = writeDeadline();
+            var next = Objects.requireNonNull(spare, "not prepared");
+            try (var input = next.getOutputStream()) {
+                input.write('\n');
+            }
+            awaitAttached(next);
+            awaitWriteDeadlineAfter(inherited);
+        }
+
+        /** As the watchdog process has it, on the clock of {@link System#nanoTime}. */
+        long writeDeadline() {
+            return DeadmanLink.deadlineAt(home.resolve("agent/deadman.sock"))
+                    .orElseThrow(() -> new AssertionError("the watchdog has no deadline:\n" + story()));
+        }
+
+        /** A new agent reports the leader key as held before etcd confirms that. Only a renewal moves the deadline further. */
+        private void awaitWriteDeadlineAfter(long inherited) {
+            var renewed = Math.max(inherited, System.nanoTime() + Holding.GRACE.toNanos());
+            Eventually.within(LIMIT, () -> writeDeadline() > renewed);
         }
 
         /** As an operator would. */
@@ -193,14 +237,16 @@ final class AgentProcesses implements AutoCloseable {
             var old = Objects.requireNonNull(process);
             var started = launch(List.of("--replace", Long.toString(old.pid())));
             Eventually.within(LIMIT, () -> !old.isAlive());
-            return awaitAttached(started);
+            awaitAttached(started);
+            awaitWriteDeadlineAfter(writeDeadline());
+            return this;
         }
 
         Process launch(List<String> options) throws IOException {
-            return launch(config, options);
+            return launch(AgentMain.class, config, options);
         }
 
-        private Process launch(AgentConfig with, List<String> options) throws IOException {
+        private Process launch(Class<?> main, AgentConfig with, List<String> options) throws IOException {
             Files.createDirectories(home.resolve("agent"));
             var file = home.resolve("agent/config.json");
             Files.writeString(file, AgentJson.write(with));
@@ -216,7 +262,7 @@ final class AgentProcesses implements AutoCloseable {
                             + Path.of("src/main/resources/logback.xml").toAbsolutePath(),
                     "-cp",
                     System.getProperty("java.class.path"),
-                    AgentMain.class.getName(),
+                    main.getName(),
                     "agent",
                     "--config",
                     file.toString()));
@@ -361,6 +407,9 @@ final class AgentProcesses implements AutoCloseable {
 
         @Override
         public void close() {
+            if (spare != null) {
+                spare.destroyForcibly();
+            }
             if (process != null) {
                 process.destroyForcibly();
                 try {

@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import static io.matriarch.agent.AgentProcesses.EXPIRING;
+import static io.matriarch.agent.AgentProcesses.LASTING;
 import static io.matriarch.agent.AgentProcesses.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +9,6 @@ import io.matriarch.agent.AgentProcesses.Agent;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.deadman.Wire;
 import io.matriarch.agent.postgres.Processes;
-import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.testing.Eventually;
@@ -26,18 +27,19 @@ import org.junit.jupiter.api.Test;
 /** A leader with a real PostgreSQL, whose agent fails in every way; the deadman's own clock says when PostgreSQL has to die. */
 class DeadmanIT {
 
-    /** An agent that is killed has to be back within the ttl, and a machine that is busy takes seconds to start one. */
-    private static final LeaseTimings TIMINGS =
-            new LeaseTimings(Duration.ofSeconds(14), Duration.ofMillis(700), Duration.ofSeconds(1));
-
     /** What the margin of a lease has room for. */
     private static final Duration LATE = Duration.ofMillis(500);
 
     private final TestEtcd etcd = TestEtcd.single();
-    private final AgentProcesses agents;
+    private AgentProcesses agents;
 
     DeadmanIT() throws IOException {
-        agents = AgentProcesses.of(1, etcd.endpoints(), TIMINGS);
+        agents = AgentProcesses.of(1, etcd.endpoints(), LASTING);
+    }
+
+    private void useExpiringLease() throws IOException {
+        agents.close();
+        agents = AgentProcesses.of(1, etcd.endpoints(), EXPIRING);
     }
 
     @AfterEach
@@ -71,8 +73,19 @@ class DeadmanIT {
         }
     }
 
-    private static long deadline(Agent agent) {
-        return ((Vigil.Guard) deadman(agent).orElseThrow().vigil()).untilNanos();
+    /** Gives the watchdog a near deadline, in place of the agent that was killed. */
+    private static void assertDiesAtANewDeadline(Agent agent) throws IOException {
+        var processes = server(agent);
+        var postmaster = ProcessHandle.of(agent.postmaster()).orElseThrow();
+        var socket = UnixDomainSocketAddress.of(agent.home().resolve("agent/deadman.sock"));
+        long deadline;
+        try (var wire = new Wire(SocketChannel.open(socket))) {
+            assertThat(wire.greeting().orElseThrow().vigil()).isInstanceOf(Vigil.Guard.class);
+            deadline = System.nanoTime() + Duration.ofSeconds(2).toNanos();
+            wire.say(new Wire.Order(1, new Vigil.Guard(deadline)));
+            assertThat(wire.order()).isPresent();
+        }
+        assertDiesAt(deadline, agent, postmaster, processes);
     }
 
     private static boolean isGone(long process) {
@@ -97,26 +110,38 @@ class DeadmanIT {
 
     /** Nobody moves the deadline any more. The dead whom nobody has buried yet work nowhere. */
     private static void assertDiesAtTheDeadline(Agent agent) {
-        var deadline = deadline(agent);
-        var processes = server(agent);
+        assertDiesAt(
+                agent.writeDeadline(),
+                agent,
+                ProcessHandle.of(agent.postmaster()).orElseThrow(),
+                server(agent));
+    }
+
+    private static void assertDiesAt(
+            long deadline, Agent agent, ProcessHandle postmaster, List<ProcessHandle> processes) {
         assertThat(processes).hasSizeGreaterThan(3);
         var data = agent.home().resolve("data");
-        var postmaster = ProcessHandle.of(agent.postmaster()).orElseThrow();
-        var looked = System.nanoTime();
-        while (worksIn(postmaster, data)) {
-            looked = System.nanoTime();
-            assertThat(looked - deadline).as("dead by now").isLessThan(LATE.toNanos());
-        }
+        awaitExit(List.of(postmaster), data, deadline);
         assertThat(System.nanoTime()).as("not before").isGreaterThan(deadline);
-        while (processes.stream().anyMatch(process -> worksIn(process, data))) {
-            looked = System.nanoTime();
-            assertThat(looked - deadline).as("dead by now").isLessThan(LATE.toNanos());
-        }
+        awaitExit(processes, data, deadline);
         assertThat(server(agent)).isEmpty();
+    }
+
+    /** Reads the clock before it looks, so that a pause of this thread cannot count against the watchdog. */
+    private static void awaitExit(List<ProcessHandle> processes, Path data, long deadline) {
+        Eventually.within(LIMIT, () -> {
+            var overdue = Duration.ofNanos(System.nanoTime() - deadline);
+            var running = processes.stream().anyMatch(process -> worksIn(process, data));
+            if (running) {
+                assertThat(overdue).as("still running after the deadline").isLessThan(LATE);
+            }
+            return !running;
+        });
     }
 
     @Test
     void killsPostgresAtTheDeadlineWhenTheAgentIsKilled() throws Exception {
+        useExpiringLease();
         var agent = leader();
         agent.killAgent();
         assertThat(agent.accepts("CREATE TABLE t (i int)")).as("not before").isTrue();
@@ -126,6 +151,7 @@ class DeadmanIT {
 
     @Test
     void killsPostgresAtTheDeadlineWhenTheAgentIsFrozen() throws Exception {
+        useExpiringLease();
         var agent = leader();
         agent.freezeAgent();
         assertDiesAtTheDeadline(agent);
@@ -136,17 +162,19 @@ class DeadmanIT {
         var agent = leader();
         server(agent).forEach(process -> Agent.signal(process.pid(), "STOP"));
         agent.killAgent();
-        assertDiesAtTheDeadline(agent);
+        assertDiesAtANewDeadline(agent);
     }
 
     @Test
     void leavesPostgresToAnAgentThatIsBackInTime() throws Exception {
+        useExpiringLease();
+        agents.get(1).prepareSpare();
         var agent = leader();
         var postmaster = agent.postmaster();
         var before = deadman(agent).orElseThrow().processId();
         agent.killAgent();
-        var deadline = deadline(agent);
-        agent.start();
+        var deadline = agent.writeDeadline();
+        agent.resumeInSpare();
         awaitLead(agent);
         Eventually.within(LIMIT, () -> System.nanoTime() - deadline > LATE.toNanos());
         assertThat(agent.postmaster()).isEqualTo(postmaster);
@@ -167,10 +195,12 @@ class DeadmanIT {
                     () -> deadman(agent)
                             .filter(other -> other.vigil() instanceof Vigil.Guard)
                             .isPresent());
+            var inherited = agent.writeDeadline();
+            Eventually.within(LIMIT, () -> agent.writeDeadline() > inherited);
         }
         assertThat(agent.postmaster()).isEqualTo(postmaster);
         agent.killAgent();
-        assertDiesAtTheDeadline(agent);
+        assertDiesAtANewDeadline(agent);
     }
 
     @Test

@@ -14,8 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Timeout(90)
+@ExtendWith(EtcdClientLoaded.class)
 class EtcdAddressKeyIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -44,8 +46,9 @@ class EtcdAddressKeyIT {
         etcd.close();
     }
 
+    /** Outlasts a test, however long etcdctl takes to start. */
     private static AddressRecord record(int seq, int epoch) {
-        return new AddressRecord("pg-test-" + seq, new Epoch(epoch), HOLD);
+        return new AddressRecord("pg-test-" + seq, new Epoch(epoch), Duration.ofDays(1));
     }
 
     private static Outcome take(AddressKey key, AddressRecord record) {
@@ -78,7 +81,8 @@ class EtcdAddressKeyIT {
     @Test
     void isGoneSoonAfterItsHolder() {
         etcd.ctl("put", EPOCH, "1 pg-test-1");
-        take(one, record(1, 1));
+        assertThat(take(one, new AddressRecord("pg-test-1", new Epoch(1), HOLD)))
+                .isEqualTo(Outcome.WRITTEN);
         Eventually.within(
                 HOLD.plusSeconds(1).plus(TestEtcd.EXPIRY_DELAY),
                 () -> etcd.ctl("get", KEY).isEmpty());

@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(EtcdClientLoaded.class)
 class EtcdLeaderLeaseIT {
 
-    private static final Duration TTL = Duration.ofSeconds(3);
+    /** Outlasts a test, however long etcdctl takes to start. */
+    private static final Duration TTL = Duration.ofHours(1);
+
+    private static final Duration EXPIRING = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration RECOVERY = Duration.ofMillis(1_500);
 
@@ -60,17 +64,18 @@ class EtcdLeaderLeaseIT {
 
     @Test
     void keepsTheKeyByRenewingAndLosesItByNotRenewing() {
-        var held = taken(one.acquire(new Epoch(1), TTL, PATIENCE));
+        var held = taken(one.acquire(new Epoch(1), EXPIRING, PATIENCE));
         var renewed = 0;
         for (var start = System.nanoTime();
-                System.nanoTime() - start < TTL.plusSeconds(2).toNanos();
+                System.nanoTime() - start < EXPIRING.plusSeconds(2).toNanos();
                 renewed++) {
             assertThat(one.renew(held, PATIENCE)).isInstanceOf(Renewal.Renewed.class);
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
         assertThat(renewed).isGreaterThan(10);
 
         Eventually.within(
-                TTL.plus(TestEtcd.EXPIRY_DELAY),
+                EXPIRING.plus(TestEtcd.EXPIRY_DELAY),
                 () -> two.acquire(new Epoch(2), TTL, PATIENCE) instanceof Acquisition.Taken);
         assertThat(one.renew(held, PATIENCE)).isInstanceOf(Renewal.Lost.class);
         assertThat(one.resume(held, PATIENCE)).isInstanceOf(Renewal.Lost.class);
@@ -172,7 +177,7 @@ class EtcdLeaderLeaseIT {
 
     @Test
     void aFrozenEtcdIsUnknownInTimeAndAnswersAgainOnceThawed() {
-        var held = taken(one.acquire(new Epoch(1), Duration.ofSeconds(30), PATIENCE));
+        var held = taken(one.acquire(new Epoch(1), TTL, PATIENCE));
         etcd.freeze();
 
         assertThat(timed(PATIENCE, () -> one.renew(held, PATIENCE))).isInstanceOf(Renewal.Unknown.class);
@@ -187,7 +192,7 @@ class EtcdLeaderLeaseIT {
 
     @Test
     void aRestartedEtcdStillHasTheKeyAndAnswersAgain() {
-        var held = taken(one.acquire(new Epoch(1), Duration.ofSeconds(30), PATIENCE));
+        var held = taken(one.acquire(new Epoch(1), TTL, PATIENCE));
         etcd.kill();
         assertThat(timed(PATIENCE, () -> one.renew(held, PATIENCE))).isInstanceOf(Renewal.Unknown.class);
 
@@ -228,10 +233,10 @@ class EtcdLeaderLeaseIT {
         var lost = new LostAnswers();
         var lease = lease(List.of(lost), etcd.endpoints().getFirst());
         lost.loseNextWrite();
-        lease.acquire(new Epoch(1), TTL, PATIENCE);
+        lease.acquire(new Epoch(1), EXPIRING, PATIENCE);
 
         Eventually.within(
-                TTL.plus(TestEtcd.EXPIRY_DELAY),
+                EXPIRING.plus(TestEtcd.EXPIRY_DELAY),
                 () -> two.acquire(new Epoch(2), TTL, PATIENCE) instanceof Acquisition.Taken);
 
         assertThat(lease.acquire(new Epoch(1), TTL, PATIENCE)).isEqualTo(new Acquisition.StaleEpoch(new Epoch(2)));
@@ -248,7 +253,14 @@ class EtcdLeaderLeaseIT {
 
         assertThat(shown()).isEqualTo("{\"state\":\"running\"}");
         assertThat(leases()).isEqualTo(1);
-        Eventually.within(TTL.plus(TestEtcd.EXPIRY_DELAY), () -> shown().isEmpty());
+    }
+
+    @Test
+    void theMembersKeyExpiresAndIsPublishedAgain() {
+        var expiring = new Publication(
+                InstanceId.parse("pg-test-1"), "{\"state\":\"running\"}", EXPIRING, Optional.empty(), new TreeMap<>());
+        assertThat(one.publish(expiring, PATIENCE)).isTrue();
+        Eventually.within(EXPIRING.plus(TestEtcd.EXPIRY_DELAY), () -> shown().isEmpty());
         assertThat(one.publish(member("{\"state\":\"running\"}"), PATIENCE)).isTrue();
         assertThat(shown()).isEqualTo("{\"state\":\"running\"}");
     }
@@ -284,7 +296,7 @@ class EtcdLeaderLeaseIT {
     void oneMemberOfThreeMayFreezeWhicheverItIs() {
         try (var three = TestEtcd.ofThree()) {
             var lease = lease(three, "pg-test-1");
-            var held = taken(lease.acquire(new Epoch(1), Duration.ofSeconds(30), PATIENCE));
+            var held = taken(lease.acquire(new Epoch(1), TTL, PATIENCE));
             for (var member = 0; member < three.size(); member++) {
                 three.freeze(member);
                 // It may have been etcd's leader: then the others elect another first, in a second or two.

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,15 +28,19 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class EtcdLeaderWatchIT {
 
     private static final ClusterName CLUSTER = new ClusterName("pg-test");
-    private static final Duration TTL = Duration.ofSeconds(3);
+
+    /** Outlasts a test, however long etcdctl takes to start. */
+    private static final Duration TTL = Duration.ofHours(1);
+
+    private static final Duration EXPIRING = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration AT_ONCE = Duration.ofMillis(500);
     private static final Duration BY_POLL = Duration.ofMillis(2_500);
 
     private final TestEtcd etcd = TestEtcd.single();
     private final EtcdLeaderLease lease =
             new EtcdLeaderLease(etcd.endpoints(), "/pg/", InstanceId.parse("pg-test-1"), Ticker.system());
-    private final LeaderWatch watch = new EtcdLeaderWatch(new EtcdChoice(etcd.endpoints()), Ticker.system());
+    private volatile Ticker clock = Ticker.system();
+    private final LeaderWatch watch = new EtcdLeaderWatch(new EtcdChoice(etcd.endpoints()), () -> clock.nanos());
     private final AtomicReference<LeaderKey> told = new AtomicReference<>(new LeaderKey.Unknown("nothing yet"));
     private final AtomicInteger times = new AtomicInteger();
 
@@ -50,13 +55,14 @@ class EtcdLeaderWatchIT {
     void tellsOfEveryChangeAtOnce() {
         watching();
         Eventually.within(BY_POLL, () -> absent(0));
+        stopPolling();
 
         var held = take(1);
-        Eventually.within(AT_ONCE, () -> heldFor(1));
+        awaitWithoutPoll(() -> heldFor(1));
         lease.release(held, PATIENCE);
-        Eventually.within(AT_ONCE, () -> absent(1));
+        awaitWithoutPoll(() -> absent(1));
         take(2);
-        Eventually.within(AT_ONCE, () -> heldFor(2));
+        awaitWithoutPoll(() -> heldFor(2));
     }
 
     @Test
@@ -80,15 +86,17 @@ class EtcdLeaderWatchIT {
     @Test
     void tellsOfAnExpirySoonAfterTheLeaseHasRunOut() {
         watching();
-        take(1);
-        Eventually.within(AT_ONCE, () -> heldFor(1));
+        Eventually.within(BY_POLL, () -> absent(0));
+        stopPolling();
+        assertThat(lease.acquire(new Epoch(1), EXPIRING, PATIENCE)).isInstanceOf(Acquisition.Taken.class);
+        awaitWithoutPoll(() -> heldFor(1));
 
         // When etcd ends the lease is its own affair; that is told at once.
         Eventually.within(
-                TTL.plus(TestEtcd.EXPIRY_DELAY),
+                EXPIRING.plus(TestEtcd.EXPIRY_DELAY),
                 () -> etcd.ctl("get", "/pg/pg-test/leader", "--print-value-only")
                         .isEmpty());
-        Eventually.within(AT_ONCE, () -> absent(1));
+        awaitWithoutPoll(() -> absent(1));
     }
 
     @Test
@@ -98,16 +106,17 @@ class EtcdLeaderWatchIT {
         var before = times.get();
 
         Eventually.within(Duration.ofMillis(1_500), () -> times.get() > before);
+        stopPolling();
         var asked = times.get();
         subscription.refresh();
-        Eventually.within(Duration.ofMillis(200), () -> times.get() > asked);
+        awaitWithoutPoll(() -> times.get() > asked);
     }
 
     @Test
     void saysUnknownWhenEtcdIsFrozenAndGoesOnOnceThawed() {
         watching();
         var held = take(1);
-        Eventually.within(AT_ONCE, () -> heldFor(1));
+        Eventually.within(BY_POLL, () -> heldFor(1));
         etcd.freeze();
 
         Eventually.within(Duration.ofMillis(3_500), () -> told.get() instanceof LeaderKey.Unknown);
@@ -116,15 +125,16 @@ class EtcdLeaderWatchIT {
         Eventually.within(BY_POLL, () -> !(told.get() instanceof LeaderKey.Unknown));
         lease.release(held, PATIENCE);
         Eventually.within(BY_POLL, () -> absent(1));
+        stopPolling();
         take(2);
-        Eventually.within(AT_ONCE, () -> heldFor(2));
+        awaitWithoutPoll(() -> heldFor(2));
     }
 
     @Test
     void survivesARestartOfEtcd() {
         watching();
         lease.release(take(1), PATIENCE);
-        Eventually.within(AT_ONCE, () -> absent(1));
+        Eventually.within(BY_POLL, () -> absent(1));
         etcd.kill();
         Eventually.within(Duration.ofMillis(3_500), () -> told.get() instanceof LeaderKey.Unknown);
 
@@ -132,31 +142,35 @@ class EtcdLeaderWatchIT {
         Eventually.within(BY_POLL, () -> absent(1));
         take(2);
         Eventually.within(BY_POLL, () -> heldFor(2));
+        stopPolling();
         take(3);
-        Eventually.within(AT_ONCE, () -> heldFor(3));
+        awaitWithoutPoll(() -> heldFor(3));
     }
 
     @Test
     void survivesACompaction() {
         watching();
+        Eventually.within(BY_POLL, () -> absent(0));
+        stopPolling();
         var held = take(1);
-        Eventually.within(AT_ONCE, () -> heldFor(1));
+        awaitWithoutPoll(() -> heldFor(1));
         etcd.ctl("put", "/other", "x");
         etcd.ctl("compact", etcd.ctl("get", "/none", "--write-out=json").replaceAll(".*\"revision\":([0-9]+).*", "$1"));
 
         lease.release(held, PATIENCE);
-        Eventually.within(AT_ONCE, () -> absent(1));
+        awaitWithoutPoll(() -> absent(1));
     }
 
     @Test
     void oneClusterIsNotToldOfAnother() {
         watching();
         Eventually.within(BY_POLL, () -> absent(0));
+        stopPolling();
         etcd.ctl("put", "/pg/pg-test-2/leader", "pg-test-2-1");
         etcd.ctl("put", "/pg/pg-test/leaders", "x");
 
         take(1);
-        Eventually.within(AT_ONCE, () -> heldFor(1));
+        awaitWithoutPoll(() -> heldFor(1));
     }
 
     @Test
@@ -170,14 +184,13 @@ class EtcdLeaderWatchIT {
                 BY_POLL,
                 () -> keys.size() == 60 && keys.values().stream().allMatch(LeaderKey.Absent.class::isInstance));
 
+        stopPolling();
         for (var number : List.of(0, 13, 59)) {
             var instance = "pg-" + number + "x-1";
             lease.forInstance("/pg/", InstanceId.parse(instance))
                     .acquire(new Epoch(1), Duration.ofMinutes(1), PATIENCE);
-            Eventually.within(
-                    AT_ONCE,
-                    () -> keys.get(number) instanceof LeaderKey.Held held
-                            && held.holder().equals(instance));
+            awaitWithoutPoll(() -> keys.get(number) instanceof LeaderKey.Held held
+                    && held.holder().equals(instance));
         }
         assertThat(keys.values()).filteredOn(LeaderKey.Absent.class::isInstance).hasSize(57);
     }
@@ -222,6 +235,17 @@ class EtcdLeaderWatchIT {
             Eventually.within(BY_POLL, () -> heldFor(1));
             three.thaw();
         }
+    }
+
+    /** Stops the watch's clock, so that no further poll becomes due. */
+    private void stopPolling() {
+        var now = System.nanoTime();
+        clock = () -> now;
+    }
+
+    /** After {@link #stopPolling}, only an event from etcd or a refresh can make this true. */
+    private static void awaitWithoutPoll(BooleanSupplier condition) {
+        Eventually.within(Duration.ofSeconds(30), condition);
     }
 
     private LeaderWatch.Subscription watching() {

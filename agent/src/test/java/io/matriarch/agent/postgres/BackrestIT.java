@@ -302,9 +302,8 @@ class BackrestIT {
             var two = first.query("SELECT pg_walfile_name(pg_switch_wal())");
             assertThat(bucket.walFiles()).isNotEmpty().doesNotContain(one, two);
             herd.awaitStreaming(2, 1);
-            var start = System.nanoTime();
             Herd.assertDone(first.server().stop(Duration.ofSeconds(30)));
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+            assertThat(ShutdownIT.sinceCheckpoint(first)).isLessThan(Duration.ofSeconds(10));
 
             var next = herd.member(2);
             Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 /** What real PostgreSQL makes of counting acknowledgements and of taking them away. */
 class QuorumIT {
@@ -38,7 +39,7 @@ class QuorumIT {
             assertThat(acknowledges(herd, 1)).isTrue();
 
             count(herd, 1, new Epoch(2), false, 2, 3);
-            assertThat(acknowledges(herd, 1)).as("the standbys are of epoch 1").isFalse();
+            assertThat(holdsCommit(herd, 1)).as("the standbys are of epoch 1").isTrue();
 
             Herd.assertDone(herd.member(2).server().follow(upstream(herd, 1, new Epoch(2))));
             Eventually.asserting(
@@ -56,11 +57,11 @@ class QuorumIT {
             assertThat(receivers(herd, 2)).isEqualTo("0");
 
             var position = herd.member(2).report().position();
-            assertThat(acknowledges(herd, 1)).isFalse();
+            assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(herd.member(2).report().position()).isEqualTo(position);
             // Also when it is told anew of its settings, as by an apply.
             Herd.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
-            assertThat(acknowledges(herd, 1)).isFalse();
+            assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(receivers(herd, 2)).isEqualTo("0");
         }
     }
@@ -74,7 +75,7 @@ class QuorumIT {
             // It follows the leader of a later epoch, which by mistake is the old one still.
             Herd.assertDone(herd.member(2).server().follow(upstream(herd, 1, new Epoch(2))));
             herd.awaitStreaming(2, 1);
-            assertThat(acknowledges(herd, 1)).isFalse();
+            assertThat(holdsCommit(herd, 1)).isTrue();
         }
     }
 
@@ -91,7 +92,7 @@ class QuorumIT {
                     .as("it is no primary yet")
                     .isEmpty();
             Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            assertThat(acknowledges(herd, 2)).as("nobody streams yet").isFalse();
+            assertThat(holdsCommit(herd, 2)).as("nobody streams yet").isTrue();
             Herd.assertDone(herd.member(2).server().converge());
             Herd.assertDone(herd.member(3).server().follow(upstream(herd, 2, epoch)));
             Eventually.asserting(
@@ -127,7 +128,7 @@ class QuorumIT {
         try (var herd = following(2, FIRST)) {
             Herd.assertDone(herd.member(2).server().detach());
             Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            assertThat(acknowledges(herd, 2)).isFalse();
+            assertThat(holdsCommit(herd, 2)).isTrue();
         }
     }
 
@@ -266,7 +267,7 @@ class QuorumIT {
                     .isEqualTo(new Fit.CanStream());
 
             Herd.assertDone(herd.member(3).server().detach());
-            assertThat(acknowledges(herd, 1)).isFalse();
+            assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(standby.server().fitFor(leader)).isEqualTo(new Fit.BlocksCommits());
             Herd.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             Eventually.within(Duration.ofSeconds(10), () -> acknowledges(herd, 1));
@@ -291,7 +292,7 @@ class QuorumIT {
             count(herd, 2, second, false, 3);
             Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             Herd.assertDone(standby.server().follow(leader));
-            assertThat(acknowledges(herd, 2)).isFalse();
+            assertThat(holdsCommit(herd, 2)).isTrue();
             assertThat(standby.server().fitFor(leader)).isEqualTo(new Fit.BlocksCommits());
             Herd.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             Eventually.within(Duration.ofSeconds(10), () -> acknowledges(herd, 2));
@@ -341,14 +342,31 @@ class QuorumIT {
         return counted;
     }
 
-    /** Whether a write is acknowledged to a client that waits a second for it. */
     private static boolean acknowledges(Herd herd, int seq) {
-        var settings = herd.member(seq).settings();
+        return unansweredBackend(herd.member(seq), Duration.ofSeconds(10)).isEmpty();
+    }
+
+    /** Whether a commit is unanswered after a second because it waits for a standby, and not because the server is slow. */
+    private static boolean holdsCommit(Herd herd, int seq) {
+        var member = herd.member(seq);
+        var backend = unansweredBackend(member, QUICK);
+        backend.ifPresent(pid -> Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(member.query("SELECT wait_event FROM pg_stat_activity WHERE pid = " + pid))
+                        .isEqualTo("SyncRep")));
+        return backend.isPresent();
+    }
+
+    /** Writes a row; the process id of the backend if it does not answer. The time-out begins after the login. */
+    private static Optional<Integer> unansweredBackend(Herd.Animal member, Duration timeout) {
+        var settings = member.settings();
         var url = "jdbc:postgresql://" + settings.address() + ":"
-                + settings.cluster().port() + "/postgres?connectTimeout=3&socketTimeout=" + QUICK.toSeconds();
+                + settings.cluster().port() + "/postgres?socketTimeout=" + Herd.LIMIT.toSeconds();
         try (var connection = DriverManager.getConnection(url, "postgres", Herd.SUPERUSER_PASSWORD.value());
                 var statement = connection.createStatement()) {
-            return isAnswered(statement, "INSERT INTO writes VALUES (now())");
+            var pid = connection.unwrap(PGConnection.class).getBackendPID();
+            connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+            return isAnswered(statement, "INSERT INTO writes VALUES (now())") ? Optional.empty() : Optional.of(pid);
         } catch (SQLException e) {
             throw new AssertionError(settings.instance() + ": " + e.getMessage(), e);
         }

@@ -7,7 +7,9 @@ import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class ShutdownIT {
@@ -18,9 +20,8 @@ class ShutdownIT {
             standStill(herd.member(3));
             herd.member(1).execute("CREATE TABLE t AS SELECT generate_series(1, 1000) a");
 
-            var start = System.nanoTime();
             Herd.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+            assertThat(sinceCheckpoint(herd.member(1))).isLessThan(Duration.ofSeconds(10));
             assertThat(herd.member(1).server().inspect())
                     .isInstanceOfSatisfying(
                             DataDirectory.Present.class,
@@ -56,6 +57,12 @@ class ShutdownIT {
             assertThat(silent.isWritable()).isFalse();
             assertThat(silent.timeline()).contains(new Timeline(2));
         }
+    }
+
+    /** What a shutdown waited after its checkpoint, whose own duration depends on the disk. */
+    static Duration sinceCheckpoint(Herd.Animal member) throws IOException {
+        var written = Files.getLastModifiedTime(member.home().data().resolve("global/pg_control"));
+        return Duration.between(written.toInstant(), Instant.now());
     }
 
     static void standStill(Herd.Animal member) throws IOException, InterruptedException {

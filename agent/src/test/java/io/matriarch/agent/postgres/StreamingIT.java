@@ -72,13 +72,20 @@ class StreamingIT {
         try (var herd = Herd.streaming(3)) {
             herd.member(1).execute("CREATE TABLE t (a int)", "INSERT INTO t VALUES (1)");
             herd.awaitStreaming(2, 1);
+            // A promotion that waited for the next attempt to reach the primary would never end.
+            herd.member(2).execute("ALTER SYSTEM SET wal_retrieve_retry_interval = '1h'", "SELECT pg_reload_conf()");
+            Eventually.within(
+                    Herd.LIMIT,
+                    () -> herd.member(2)
+                            .query("SHOW wal_retrieve_retry_interval")
+                            .equals("1h"));
             Herd.assertDone(herd.member(1).server().kill());
 
-            var start = System.nanoTime();
             Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            var took = Duration.ofNanos(System.nanoTime() - start);
             herd.member(2).execute("INSERT INTO t VALUES (2)");
-            assertThat(took).as("promotion").isLessThan(Duration.ofSeconds(2));
+            assertThat(herd.member(2).log())
+                    .as("clients wait for no checkpoint")
+                    .doesNotContain("end-of-recovery");
             assertThat(herd.member(2).report().timeline().orElseThrow().value()).isEqualTo(2);
 
             Herd.assertDone(herd.member(2).server().converge());

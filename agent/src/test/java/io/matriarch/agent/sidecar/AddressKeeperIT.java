@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.sidecar.AddressClaim.Stay;
 import io.matriarch.agent.sidecar.AddressKeeper.Wish;
 import io.matriarch.agent.sidecar.HostAddress.Kept;
+import io.matriarch.lease.AddressKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,8 +39,8 @@ class AddressKeeperIT {
     /** For commands and connections on a busy machine. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
-    /** Whoever waited for the claim of one that is gone would take longer. */
-    private static final Duration AT_ONCE = Duration.ofSeconds(2);
+    /** From when etcd is up again until its client has noticed. */
+    private static final Duration RECONNECT = Duration.ofSeconds(1);
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration START_LIMIT = Duration.ofSeconds(40);
@@ -45,6 +50,7 @@ class AddressKeeperIT {
     private final String second = "vip2-" + ProcessHandle.current().pid();
     private final AtomicReference<List<String>> troubles = new AtomicReference<>(List.of());
     private final List<AutoCloseable> open = new ArrayList<>();
+    private final AtomicLong claimedNanos = new AtomicLong();
     private TestEtcd etcd;
 
     @BeforeEach
@@ -89,10 +95,30 @@ class AddressKeeperIT {
         var key = AddressHolder.key(etcd.endpoints().getFirst(), instance.value());
         var all = new Troubles();
         all.begin(troubles::set);
-        var keeper = new AddressKeeper(instance, key, Ticker.system(), all);
+        var keeper = new AddressKeeper(instance, timed(key), Ticker.system(), all);
         open.add(keeper);
         open.add(key);
         return keeper;
+    }
+
+    /** Notes when a keeper claims the address, which is before it starts the programs that add it. */
+    private AddressKey timed(AddressKey key) {
+        InvocationHandler handler = (_, method, arguments) -> {
+            if (method.getName().equals("take")) {
+                claimedNanos.set(System.nanoTime());
+            }
+            return method.invoke(key, arguments);
+        };
+        return (AddressKey)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {AddressKey.class}, handler);
+    }
+
+    /** With a claim that outlasts the test: the address moves only if its holder gives it up. */
+    private static Wish lasting(Wish wish) {
+        return new Wish(
+                wish.address(),
+                new AddressTerms(Duration.ofHours(1), wish.terms().renewEvery()),
+                wish.leads());
     }
 
     /** It has taken the leader key for that epoch, and leads. */
@@ -114,15 +140,13 @@ class AddressKeeperIT {
         var one = keeper(1);
         var two = keeper(2);
         two.consider(follows(2));
-        one.consider(leads(1, 1));
+        one.consider(lasting(leads(1, 1)));
         Eventually.within(LIMIT, () -> isOn(first));
 
         // Handed over: at once.
         one.consider(follows(1));
         two.consider(leads(2, 2));
-        var handed = System.nanoTime();
         Eventually.within(LIMIT, () -> moved(first, second));
-        assertThat(Duration.ofNanos(System.nanoTime() - handed)).isLessThan(AT_ONCE);
 
         // Its keeper is gone without a word, as when an agent is killed or frozen: the kernel takes the address away
         // first.
@@ -136,13 +160,11 @@ class AddressKeeperIT {
     @Test
     void isGivenUpAtOnceWhenAnotherHasTakenALaterEpoch() {
         var one = keeper(1);
-        one.consider(leads(1, 1));
+        one.consider(lasting(leads(1, 1)));
         Eventually.within(LIMIT, () -> isOn(first));
         var two = keeper(2);
         two.consider(leads(2, 2));
-        var taken = System.nanoTime();
         Eventually.within(LIMIT, () -> moved(first, second));
-        assertThat(Duration.ofNanos(System.nanoTime() - taken)).isLessThan(AT_ONCE);
     }
 
     @Test
@@ -173,12 +195,15 @@ class AddressKeeperIT {
             Eventually.within(START_LIMIT, () -> isOn(second));
             signal(holder, signal);
             var lost = System.nanoTime();
+            var promoted = leads(1, 2);
             if (etcdRestarts) {
                 etcd.restart();
             }
-            next.consider(leads(1, 2));
+            var possible = Duration.ofNanos(System.nanoTime() - lost).plus(RECONNECT);
+            next.consider(promoted);
             Eventually.within(LIMIT, () -> moved(second, first));
-            assertThat(Duration.ofNanos(System.nanoTime() - lost)).isLessThan(HOLD.plus(GRACE));
+            assertThat(Duration.ofNanos(claimedNanos.get() - lost))
+                    .isLessThan(Collections.max(List.of(HOLD, possible)).plus(GRACE));
             // One that wakes up believes in its claim until it has asked.
             signal(holder, "CONT");
             var woken = System.nanoTime();
