@@ -84,6 +84,8 @@
         <configuration>
           <!-- These tests mostly wait for servers and time-outs. Classes share no port and no directory. -->
           <forkCount>3</forkCount>
+          <!-- AgentIT takes longest, so it must not start last. -->
+          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
       <plugin>

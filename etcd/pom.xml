@@ -66,6 +66,10 @@
         <configuration>
           <!-- These tests mostly wait for servers and time-outs. Classes share no port and no directory. -->
           <forkCount>2</forkCount>
+          <systemPropertyVariables>
+            <!-- Without a configuration, Logback prints every HTTP/2 frame of gRPC. -->
+            <logback.configurationFile>${project.basedir}/../protocol/src/test/resources/logback-test.xml</logback.configurationFile>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -67,6 +67,7 @@ have() { command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" 
 missing_packages() {
     case $1 in
         linters) missing_for_linters && return ;;
+        api) missing_for_api && return ;;
         packaging) missing_for_packaging && return ;;
         node) missing_for_node && return ;;
         browser) { have chromium || printf 'chromium\ttests the web console\n'; } && return ;;
@@ -79,6 +80,8 @@ missing_packages() {
     have pgbackrest || printf 'pgbackrest\tbackups and WAL archiving\n'
     have pgbouncer || printf 'pgbouncer\tconnection pooling\n'
     have sshd || printf 'openssh-server\tSSH access to the hosts\n'
+    have openssl || printf 'openssl\tcreates certificates\n'
+    [ -x /bin/kill ] || printf 'procps\tsends signals to the servers\n'
     [ "$1" = servers ] && return
     have ip || printf 'iproute2\tnetwork namespaces for test hosts\n'
     if [ "$1" = lab ]; then
@@ -95,13 +98,17 @@ missing_packages() {
     [ "$1" = live ] && return
     have arping || printf 'iputils-arping\tannounces the virtual IP\n'
     have curl || printf 'curl\ttests HTTPS\n'
-    have openssl || printf 'openssl\ttests certificates\n'
     have sudo || printf 'sudo\tlets an agent move the virtual IP\n'
-    have mvn || printf 'maven\tbuilds Matriarch\n'
+    missing_for_api
     have dnsmasq || printf 'dnsmasq-base\ttests the DNS hosts files\n'
     [ -x /usr/bin/patronictl ] || printf 'patroni\ttests that patronictl can read our etcd keys\n'
     for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
     have prometheus || printf 'prometheus\ttests the scrape targets\n'
+}
+missing_for_api() {
+    have mvn || printf 'maven\tbuilds Matriarch\n'
+    have git || printf 'git\treads the sources of the releases\n'
+    [ -x /usr/bin/python3 ] || printf 'python3\truns the steps of ./dev test\n'
 }
 missing_for_linters() {
     have shellcheck || printf 'shellcheck\tchecks shell scripts\n'
@@ -137,7 +144,7 @@ missing_for_lab() {
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `packaging`, `node`, `browser`, `venv` or `all`.
+# Installs the packages missing for $1: `servers`, `live`, `lab`, `soak`, `linters`, `api`, `packaging`, `node`, `browser`, `venv` or `all`.
 require_packages() {
     local missing package why packages=()
     missing=$(missing_packages "$1")

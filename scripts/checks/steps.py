@@ -1,0 +1,98 @@
+"""The steps of ./dev test. Each writes its own log, and all of them use one build."""
+
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from xml.etree import ElementTree
+
+from checks.results import FAILED, NOT_RUN, PASSED, Result, count_tests, of_modules
+
+LOGS = Path("target/test-logs")
+MAVEN = ("mvn", "-B", "--no-transfer-progress")
+# These goals find the jars up to date. They make them known to the other modules without a second build.
+BUILT_JARS = ("jar:jar", "jar:test-jar@tests")
+TEST_GOALS = {"surefire": ("surefire:test",), "failsafe": ("failsafe:integration-test", "failsafe:verify")}
+HUNG_AFTER = "2h"
+
+
+def log_file(step: str) -> Path:
+    return LOGS / f"{step}.log"
+
+
+def log_of(step: str) -> str:
+    return log_file(step).read_text(errors="replace")
+
+
+def command(step: str, *words: str) -> Result:
+    began = time.monotonic()
+    with log_file(step).open("w") as log:
+        limited = ["timeout", "--foreground", "--verbose", "--kill-after=1m", HUNG_AFTER, *words]
+        code = subprocess.call(limited, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    result = Result(step, PASSED if code == 0 else FAILED, time.monotonic() - began)
+    if code != 0:
+        result.problems.append(f"exit code {code}; see {log_file(step)}")
+    return result
+
+
+class Steps:
+    def __init__(self, properties: Sequence[str]) -> None:
+        self.maven = (*MAVEN, *(f"-D{each}" for each in properties))
+        self.modules = [each.text or "" for each in ElementTree.parse("pom.xml").iterfind("{*}modules/{*}module")]
+        self.built = self.modules
+
+    def build(self) -> list[Result]:
+        self.built = []
+        result = command("build", *self.maven, "--fail-at-end", "package", "-DskipTests", "-Dspotless.check.skip")
+        modules = of_modules("build", self.modules, log_of("build"))
+        self.built = [each.module for each in modules if each.verdict == PASSED]
+        return [result, *modules]
+
+    def format(self) -> list[Result]:
+        result = command("format", *self.maven, "--fail-never", "spotless:check")
+        modules = of_modules("format", self.modules, log_of("format"))
+        if not all(each.acceptable for each in modules):
+            result.verdict = FAILED
+        return [result, *modules]
+
+    def api(self) -> list[Result]:
+        both = '"$0" -B -m unittest tests.api_cases && "$0" -B -m checks.api'
+        return self.with_product("api", "sh", "-c", both, sys.executable)
+
+    def sim(self) -> list[Result]:
+        return self.with_product("sim", "nice", "-n", "19", "./dev", "sim")
+
+    def with_product(self, step: str, *words: str) -> list[Result]:
+        return [command(step, *words) if "app" in self.built else Result(step, NOT_RUN)]
+
+    def pg18(self) -> list[Result]:
+        find = ". scripts/prerequisites.sh; . scripts/postgresql-versions.sh; postgresql_programs 18"
+        found = command("pg18", "bash", "-c", find)
+        if not found.acceptable:
+            return [found]
+        programs = log_of("pg18").splitlines()[-1]
+        return self.tests("pg18", "failsafe", "-Dit.test=VersionsIT,UserSlotsIT", f"-Dpostgres.bin={programs}")
+
+    def tests(self, step: str, plugin: str, *options: str) -> list[Result]:
+        """Tests every module that was built, whatever fails in the others."""
+        if not self.built:
+            return [Result(step, NOT_RUN)]
+        reports = {module: Path(module, "target", f"{plugin}-reports") for module in self.modules}
+        for stale in filter(Path.exists, reports.values()):
+            shutil.rmtree(stale)
+        maven = command(
+            step,
+            *(*self.maven, "--fail-never", "--projects", ",".join(self.built), *BUILT_JARS, *TEST_GOALS[plugin]),
+            *("-Dmaven.test.redirectTestOutputToFile", f"-D{plugin}.failIfNoSpecifiedTests=false", *options),
+        )
+        results = of_modules(step, self.modules, log_of(step))
+        for result in results:
+            count_tests(result, reports[result.module])
+            if reports[result.module].exists():
+                shutil.copytree(reports[result.module], LOGS / step / result.module)
+        if not any(each.tests for each in results):
+            maven.verdict = FAILED
+            maven.problems.append("no test was run")
+        return results if maven.acceptable else [maven, *results]
