@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -138,7 +139,7 @@ final class OfflineUpgrade {
         }
         var unverified = plan.fallback().filter(id -> !upgrade.hasDone(id, UpgradeStep.VERIFY));
         if (unverified.isPresent()) {
-            return abortLinking("the fallback %s could not be verified: %s"
+            return abort("the fallback %s could not be verified: %s"
                     .formatted(unverified.get(), failureOf(unverified.get(), UpgradeStep.VERIFY)));
         }
         var linked = followers().stream()
@@ -147,11 +148,11 @@ final class OfflineUpgrade {
         var acknowledgers =
                 state.standbys().standbys().stream().filter(linked::contains).toList();
         if (!state.standbys().isEmpty() && acknowledgers.isEmpty()) {
-            return abortLinking("no synchronous standby could be upgraded, so no commit would be acknowledged"
-                    + followers().stream()
-                            .filter(id -> !linked.contains(id))
-                            .map(id -> "; %s: %s".formatted(id, failureOf(id, UpgradeStep.LINK)))
-                            .collect(Collectors.joining()));
+            return abort(
+                    "no synchronous standby could be upgraded, so no commit would be acknowledged" + linkFailures());
+        }
+        if (isPrimaryInDoubt()) {
+            return abort("no standby has the same files as the primary" + linkFailures());
         }
         // The next step cannot be undone, so it is not taken on a report from before a restart of the orchestrator.
         if (seen.node(primary).word().isEmpty() || seen.key() instanceof LeaderKey.Unknown) {
@@ -164,30 +165,29 @@ final class OfflineUpgrade {
         return withStandbys(start, StandbySet.of(acknowledgers));
     }
 
-    /**
-     * A standby that differs is cloned on the old version if others match the primary: that shows which copy is wrong, and they acknowledge
-     * commits meanwhile.
-     */
-    private List<ClusterEvent> abortLinking(String why) {
-        var differing = standbys().stream().filter(this::hasMismatch).toList();
-        if (differing.isEmpty()) {
-            return abort(why);
-        }
-        var matching = standbys().stream()
-                .filter(id -> upgrade.hasDone(id, UpgradeStep.LINK) || upgrade.hasDone(id, UpgradeStep.VERIFY))
-                .toList();
-        var names = UpgradeMove.names(differing);
-        if (matching.isEmpty()
-                || state.standbys().count(matching) < state.standbys().acknowledgements()) {
-            return abort("%s; if the primary's files are sound, run `matriarch reinit` for %s and upgrade again"
-                    .formatted(why, names));
-        }
-        return abort("%s; %s will be cloned, upgrade again after that".formatted(why, names), differing);
+    /** Whether a standby's data differ from the primary's, and no other standby shows which copy is wrong. */
+    private boolean isPrimaryInDoubt() {
+        return standbys().stream().anyMatch(this::hasMismatch)
+                && standbys().stream().noneMatch(id -> matches(id) || hasResult(id, StepResult::foundOtherFormat));
+    }
+
+    private boolean matches(InstanceId id) {
+        return upgrade.hasDone(id, UpgradeStep.LINK) || upgrade.hasDone(id, UpgradeStep.VERIFY);
+    }
+
+    private boolean hasResult(InstanceId id, Predicate<StepResult> wanted) {
+        return Optional.ofNullable(upgrade.results().get(id)).filter(wanted).isPresent();
     }
 
     private boolean hasMismatch(InstanceId id) {
-        var result = upgrade.results().get(id);
-        return result != null && result.foundMismatch();
+        return hasResult(id, StepResult::foundMismatch);
+    }
+
+    private String linkFailures() {
+        return followers().stream()
+                .filter(id -> !upgrade.hasDone(id, UpgradeStep.LINK))
+                .map(id -> "; %s: %s".formatted(id, failureOf(id, UpgradeStep.LINK)))
+                .collect(Collectors.joining());
     }
 
     private String failureOf(InstanceId id, UpgradeStep step) {
@@ -239,8 +239,25 @@ final class OfflineUpgrade {
                 .formatted(leader, version, why.orElse("its agent is unreachable"));
     }
 
+    /** A standby that differs is cloned on the old version if others match the primary, and can acknowledge its commits or replace it. */
     List<ClusterEvent> abort(String why) {
-        return abort(why, List.of());
+        var differing = standbys().stream().filter(this::hasMismatch).toList();
+        if (differing.isEmpty()) {
+            return abort(why, List.of());
+        }
+        var matching = standbys().stream().filter(this::matches).toList();
+        var areEnough = isGone(primary)
+                ? matching.stream()
+                        .anyMatch(id -> state.instance(id).orElseThrow().spec().mayLead())
+                : !matching.isEmpty()
+                        && state.standbys().count(matching) >= state.standbys().acknowledgements();
+        var names = UpgradeMove.names(differing);
+        return areEnough
+                ? abort("%s; %s will be cloned, upgrade again after that".formatted(why, names), differing)
+                : abort(
+                        "%s; if the primary's files are sound, run `matriarch reinit` for %s and upgrade again"
+                                .formatted(why, names),
+                        List.of());
     }
 
     /** The members {@code toClone} have nothing to undo. They keep their result, by which {@link MajorUpgradeProgress} has them cloned. */
@@ -279,9 +296,11 @@ final class OfflineUpgrade {
                         : List.of());
     }
 
-    /** Known for certain, so that waiting for it would keep the cluster offline for ever. */
+    /** Whether waiting for it could keep the cluster offline for ever. */
     private boolean cannotTakeOver(InstanceId id) {
         return !state.instance(id).orElseThrow().spec().mayLead()
+                || hasResult(id, result -> result.failure().isPresent())
+                || hasLasted(START_TIMEOUT)
                 || stopped(id)
                         .flatMap(PostgresReport::position)
                         .filter(position -> !isAtEnd(position))

@@ -183,6 +183,38 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
+    void withoutAFallbackNoStandbyIsClonedFromAPrimaryThatDiffersFromAll() {
+        var agents = new UpgradingAgents(false).ask(new UpgradeRequest.Start(18, Optional.empty(), true, false, false));
+        agents.mismatching.addAll(List.of("LINK 2", "LINK 3"));
+
+        assertThat(agents.run().end().summary()).contains("no standby has the same files", "matriarch reinit");
+        assertThat(agents.newVersionStarted).isFalse();
+        assertThat(agents.cloned).isEmpty();
+    }
+
+    @Test
+    void aStandbyThatDiffersDoesNotReplaceALostPrimary() {
+        var agents = started(false);
+        agents.mismatching.add("LINK 2");
+        agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.LINKING)))
+                .lose(1);
+
+        assertThat(agents.run().scene.state().isLedBy(instance(3))).isTrue();
+        assertThat(agents.cloned).containsExactly(2);
+    }
+
+    @Test
+    void anAbortDoesNotWaitForEverForStandbysToReplaceASuspectPrimary() {
+        var agents = started(false);
+        agents.failing.addAll(List.of("UPGRADE 1", "UNDO 2"));
+        agents.mismatching.add("UNDO 1");
+        agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.UPGRADING)))
+                .lose(3);
+
+        assertThat(agents.run().end().summary()).contains("pg-test-1 is primary", "may be damaged");
+    }
+
+    @Test
     void aPrimaryThatWasWrittenAfterLinkingIsReplacedAndCloned() {
         var agents = started(true);
         agents.failing.add("UPGRADE 1");

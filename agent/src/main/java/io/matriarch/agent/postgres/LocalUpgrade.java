@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,9 +233,12 @@ final class LocalUpgrade implements UpgradeSteps {
             directories.requireNoTablespaceFilesOf(order.to());
             fetch(source);
             var differences = compare(Files.newInputStream(directories.archive()));
-            var difference = differences.data().or(differences::format);
-            if (difference.isPresent()) {
-                return StepResult.mismatch(order.step(), difference.get());
+            var mismatch = differences
+                    .data()
+                    .map(why -> StepResult.mismatch(order.step(), why))
+                    .or(() -> differences.format().map(why -> StepResult.otherFormat(order.step(), why)));
+            if (mismatch.isPresent()) {
+                return mismatch.get();
             }
             directories.retireData();
             var fresh = directories.fresh();
@@ -276,13 +280,21 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private StepResult undo() throws IOException {
-            var written = writeCheck().writesThatCannotBeUndone();
+            var doubt = doubtAboutOldFiles();
             directories.restoreOld();
             if (!directories.hasVersion(order.from())) {
                 throw new IOException("no data directory of PostgreSQL %s is left".formatted(order.from()));
             }
-            return written.map(names -> StepResult.mismatch(order.step(), WRITTEN_AFTER_LINKING + names))
-                    .orElseGet(this::done);
+            return doubt.map(why -> StepResult.mismatch(order.step(), why)).orElseGet(this::done);
+        }
+
+        /** A check that fails does not keep the old data directory from being put back. */
+        private Optional<String> doubtAboutOldFiles() {
+            try {
+                return writeCheck().writesThatCannotBeUndone().map(names -> WRITTEN_AFTER_LINKING + names);
+            } catch (IOException | UncheckedIOException | InvalidPathException failure) {
+                return Optional.of("the linked files could not be checked for writes: " + failure.getMessage());
+            }
         }
 
         private StepResult setAside() throws IOException {

@@ -122,7 +122,15 @@ final class UpgradePrograms {
                         "--old-options=" + OLD_SERVER_OPTIONS));
         // Standbys take their least max_worker_processes from pg_control, which now says 0. Single-user mode corrects
         // it and starts no worker.
-        run("postgres", List.of("--single", "-F", "-D", directories.fresh().toString(), "template1"));
+        run(
+                "postgres",
+                List.of(
+                        "--single",
+                        "-F",
+                        "--shared_preload_libraries=",
+                        "-D",
+                        directories.fresh().toString(),
+                        "template1"));
     }
 
     private void pgUpgrade(Path from, List<String> more) throws IOException {

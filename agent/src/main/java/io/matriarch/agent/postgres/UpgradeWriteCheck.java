@@ -13,11 +13,14 @@ import java.util.concurrent.TimeUnit;
  */
 record UpgradeWriteCheck(UpgradeDirectories directories, ServerFiles files) {
 
+    private static final String END = "end";
+
     /** Called before pg_upgrade. The list is synced, because an undo after a crash reads it. */
     void recordFiles() throws IOException {
         try (var out = Files.newBufferedWriter(list())) {
             new UpgradeFileTree(directories.old())
                     .walkRelationFiles((name, attributes) -> out.write(name + "\t" + stamp(attributes) + "\n"));
+            out.write(END + "\n");
         }
         ServerFiles.sync(list());
         ServerFiles.sync(directories.work());
@@ -37,14 +40,18 @@ record UpgradeWriteCheck(UpgradeDirectories directories, ServerFiles files) {
         var before = new UpgradeFindings();
         var after = new UpgradeFindings();
         try (var in = Files.newBufferedReader(list())) {
-            for (var line = in.readLine(); line != null; line = in.readLine()) {
+            for (var line = in.readLine(); !END.equals(line); line = in.readLine()) {
+                if (line == null || !line.contains("\t")) {
+                    throw new IOException(list() + " is incomplete or damaged");
+                }
                 var fields = line.split("\t", 2);
                 var name = Path.of(fields[0]);
                 if (Files.notExists(old.resolve(name))) {
                     continue;
                 }
                 var now = Files.readAttributes(old.resolve(name), BasicFileAttributes.class);
-                if (stamp(now).equals(fields[1])) {
+                if (stamp(now).equals(fields[1])
+                        || Files.getAttribute(old.resolve(name), "unix:nlink").equals(1)) {
                     continue;
                 }
                 if (now.lastModifiedTime().compareTo(shutdown) > 0) {

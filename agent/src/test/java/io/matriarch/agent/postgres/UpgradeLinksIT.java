@@ -109,6 +109,7 @@ final class UpgradeLinksIT {
             }
             pgChecksums("--disable", data);
             assertMismatch(servers.run(standby, LINK), "\"Data page checksum version\" as 0 (primary: 1)");
+            assertThat(servers.run(standby, LINK).foundOtherFormat()).isTrue();
             assertThat(servers.succeeds(standby, VERIFY)).contains("will be cloned at --confirm");
             pgChecksums("--enable", data);
 
@@ -149,6 +150,23 @@ final class UpgradeLinksIT {
 
             assertThat(servers.run(primary, UPGRADE).failure().orElseThrow()).contains(written);
             assertMismatch(servers.run(primary, UNDO), written);
+        }
+    }
+
+    @Test
+    void anUndoPutsTheOldDirectoryBackAlthoughItsListOfFilesIsEmpty() throws IOException {
+        try (var servers = new UpgradingServers(15, bin(TO), Map.of())) {
+            servers.build();
+            var data = servers.primary.home().data();
+            servers.succeeds(servers.primary, REHEARSE);
+            servers.stop();
+            servers.succeeds(servers.primary, UPGRADE);
+            try (var lists = Files.find(data.getParent(), 3, (file, _) -> file.endsWith("relation-files"))) {
+                Files.writeString(lists.findFirst().orElseThrow(), "");
+            }
+
+            assertMismatch(servers.run(servers.primary, UNDO), "could not be checked");
+            assertThat(data.resolve("PG_VERSION")).hasContent("15");
         }
     }
 

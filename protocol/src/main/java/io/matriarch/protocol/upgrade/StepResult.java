@@ -22,6 +22,8 @@ public record StepResult(
     /** Stored in the journal as the start of a failure, so that earlier releases read it as any other. */
     private static final String MISMATCH = "data directory mismatch: ";
 
+    private static final String FORMAT = "storage format: ";
+
     public StepResult {
         notes = List.copyOf(notes);
         lostSlots = List.copyOf(lostSlots);
@@ -34,6 +36,16 @@ public record StepResult(
     /** A failure after which only a clone makes the member equal to the others. Its old data directory is in place. */
     public static StepResult mismatch(UpgradeStep step, String difference) {
         return failed(step, MISMATCH + difference);
+    }
+
+    /** A {@link #mismatch} that casts no doubt on the data of either side. */
+    public static StepResult otherFormat(UpgradeStep step, String difference) {
+        return mismatch(step, FORMAT + difference);
+    }
+
+    /** Whether this is an {@link #otherFormat}. */
+    public boolean foundOtherFormat() {
+        return failure.filter(why -> why.startsWith(MISMATCH + FORMAT)).isPresent();
     }
 
     /** Whether this is a {@link #mismatch}. */
