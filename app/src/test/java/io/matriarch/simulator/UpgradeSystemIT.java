@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster that the last release has built goes on with this build while clients write. Needs root. */
+/** A cluster that a release has built goes on with this build while clients write. Needs root. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class UpgradeSystemIT {
 
@@ -37,10 +37,10 @@ final class UpgradeSystemIT {
 
     private final Time time = Time.real();
 
-    @ParameterizedTest(name = "pg_rpo {0}")
-    @ValueSource(longs = {0, 1 << 20})
-    void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(long rpoBytes) throws Exception {
-        try (var lab = Lab.build(releasedJar(), NET, settings(rpoBytes), 3, time, _ -> {})) {
+    @ParameterizedTest(name = "from {0}, pg_rpo {1}")
+    @CsvSource({"a4210895, 0", "a4210895, 1048576", "1f848dfb, 0", "1f848dfb, 1048576"})
+    void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(String release, long rpoBytes) throws Exception {
+        try (var lab = Lab.build(releasedJar(release), NET, settings(rpoBytes), 3, time, _ -> {})) {
             try {
                 upgradeWhileClientsWrite(lab);
             } catch (AssertionError | Exception failure) {
@@ -59,7 +59,6 @@ final class UpgradeSystemIT {
         assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
         var started = postmasterStartTimes(lab);
         var before = lab.api().cluster();
-        assertThat(lab.hosts()).noneMatch(UpgradeSystemIT::isUpgraded);
 
         try (var direct = new ServiceClients(url(primary, POSTGRES), ServiceClients.WRITE, 4);
                 var pooled = new ServiceClients(url(lab.hosts().getLast(), POOLED_PRIMARY), ServiceClients.WRITE, 4)) {
@@ -92,30 +91,34 @@ final class UpgradeSystemIT {
 
     /** Returns the largest number of hosts on which an old and a new agent ran at the same moment. */
     private long upgrade(Lab lab) throws InterruptedException {
+        var old = lab.hosts().stream().flatMap(host -> agents(host).stream()).toList();
+        assertThat(old).hasSameSizeAs(lab.hosts());
         lab.orchestrator().kill();
         lab.orchestrator().start();
         var most = new AtomicLong();
         var done = time.await(LIMIT, () -> {
             var replacing = lab.hosts().stream().filter(host -> agents(host).size() > 1);
             most.accumulateAndGet(replacing.count(), Math::max);
-            return lab.hosts().stream().allMatch(UpgradeSystemIT::isUpgraded);
+            return lab.hosts().stream().allMatch(host -> isUpgraded(host, old));
         });
         assertThat(done).as("all agents replaced").isTrue();
         assertThat(time.await(LIMIT, lab::isWell)).isTrue();
         return most.get();
     }
 
-    private static boolean isUpgraded(LabHost host) {
+    private static boolean isUpgraded(LabHost host, List<String> old) {
         var agents = agents(host);
-        return agents.size() == 1 && agents.getFirst().contains("/agent/runtime-");
+        return agents.size() == 1
+                && !old.contains(agents.getFirst())
+                && agents.getFirst().contains("/agent/runtime-");
     }
 
-    /** The Java programs that agents of that host run from. A child that an agent has just forked has the same one. */
+    /** The command lines of the agents of that host. A child that an agent has just forked has the same one. */
     private static List<String> agents(LabHost host) {
         return NodeProcesses.in(NODES.resolve(host.instance().value())).stream()
                 .filter(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isDeadman(process))
-                .flatMap(process -> process.info().command().stream())
-                .filter(program -> program.endsWith("/bin/java"))
+                .flatMap(process -> process.info().commandLine().stream())
+                .filter(line -> line.contains("/bin/java "))
                 .distinct()
                 .toList();
     }
@@ -153,8 +156,8 @@ final class UpgradeSystemIT {
         return defaults.withBounds(defaults.rto(), rpoBytes);
     }
 
-    private static Path releasedJar() throws IOException, InterruptedException {
-        var building = new ProcessBuilder("../scripts/released-build")
+    private static Path releasedJar(String release) throws IOException, InterruptedException {
+        var building = new ProcessBuilder("../scripts/released-build", release)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         var path = new String(building.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

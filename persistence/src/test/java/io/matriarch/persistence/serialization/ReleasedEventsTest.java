@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Events written by the release of format 1 (commit a4210895), in which every field, variant and enum constant occurs. The codec skips
- * unknown JSON keys, so only writing an event again shows that a renamed field would be lost. The file is never edited.
+ * Events written by the releases of format 1 (commit a4210895) and 2 (1f848dfb), with their fields, variants and enum constants. The codec skips
+ * unknown JSON keys, so only writing an event again shows that a renamed field would be lost. The files are never edited.
  */
 class ReleasedEventsTest {
 
@@ -22,12 +23,28 @@ class ReleasedEventsTest {
     Stream<DynamicTest> anEventOfFormat1LosesNothing() throws IOException {
         var lines = Files.readAllLines(Path.of("src/test/resources/released/format-1.jsonl"));
         assertThat(String.join("", lines)).contains("\"periphery\"", "\"farewells\"");
+        return roundTrips(lines);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> anEventOrSnapshotOfFormat2LosesNothing() throws IOException {
+        var lines = Files.readAllLines(Path.of("src/test/resources/released/format-2.jsonl"));
+        assertThat(String.join("", lines)).contains("cluster-state.v6", "agent-decisions-imported.v1");
+        return roundTrips(lines);
+    }
+
+    private Stream<DynamicTest> roundTrips(List<String> lines) {
         return lines.stream()
                 .map(line -> DynamicTest.dynamicTest(line.substring(0, line.indexOf(',')), () -> {
                     var entry = JournalJson.MAPPER.readTree(line);
-                    var written = entry.get("event").toString();
-                    var event = codec.decodeEvent(entry.get("manifest").asText(), written.getBytes(UTF_8));
-                    assertThat(new String(codec.encode(event), UTF_8)).isEqualTo(written);
+                    var manifest = entry.get("manifest").asText();
+                    var isSnapshot = entry.has("state");
+                    var written = entry.get(isSnapshot ? "state" : "event").toString();
+                    var bytes = written.getBytes(UTF_8);
+                    var again = isSnapshot
+                            ? codec.encode(codec.decodeState(manifest, bytes))
+                            : codec.encode(codec.decodeEvent(manifest, bytes));
+                    assertThat(new String(again, UTF_8)).isEqualTo(written);
                 }));
     }
 }
