@@ -142,7 +142,8 @@ class SimulateCommandTest {
                 .contains("== quorum-moments, seeds 1..400")
                 .contains("== busy, seeds 1..40")
                 .contains("== quorum-busy, seeds 1..40")
-                .contains("gate: 5,000 seeds");
+                .contains("== storage, seeds 1..300")
+                .contains("gate: 5,400 seeds");
         broken.put(1_100L, Invariant.NO_FLAPPING);
         assertThat(simulate("--gate")).isEqualTo(3);
     }
