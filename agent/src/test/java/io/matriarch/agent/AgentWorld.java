@@ -113,7 +113,7 @@ final class AgentWorld {
     DataDirectory disk = new DataDirectory.Absent();
     boolean streams = true;
     boolean waitsForWal;
-    WalStorage.Check wal = new WalStorage.Check.Readable();
+    WalStorage.Check wal = new WalStorage.Check.Intact();
     WalStorage.Discard discard = new WalStorage.Discard.Known(Optional.empty(), Optional.empty());
     Fit fit = new Fit.CanStream();
     /** Of the WAL that it writes; pg_control follows with a checkpoint. */

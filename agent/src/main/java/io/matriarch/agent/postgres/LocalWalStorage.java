@@ -63,11 +63,11 @@ record LocalWalStorage(
                                         .formatted(end)));
             }
             if (replayed.isEmpty() && recovery.hasAdvanced()) {
-                return new WalStorage.Check.Readable();
+                return new WalStorage.Check.Intact();
             }
             var survey = wal.survey();
             if (survey.damage().isEmpty()) {
-                return new WalStorage.Check.Readable();
+                return new WalStorage.Check.Intact();
             }
             // With the end of its WAL lost, another standby's copy would only hide that it may have acknowledged more.
             var isRepairable = survey.lost().isEmpty()
@@ -95,7 +95,7 @@ record LocalWalStorage(
         var horizon = target.min(new Lsn(from.value() + control.segmentBytes()));
         var run = new WalFiles(home.data()).read(control, from, horizon);
         if (run.end().isAtLeast(horizon)) {
-            return new WalStorage.Check.Readable();
+            return new WalStorage.Check.Intact();
         }
         if (run.skipsRecords()) {
             return damaged(Optional.of(from), "the WAL page at %s has a wrong timeline ID".formatted(run.split()));
@@ -109,7 +109,7 @@ record LocalWalStorage(
             copy(answer.get(), ours, control, run.end());
             var next = firstRecord(control, run.end());
             if (!next.end().equals(run.end())) {
-                return new WalStorage.Check.Readable();
+                return new WalStorage.Check.Intact();
             }
             if (next.covers(target)) {
                 return new WalStorage.Check.EndsInRecord(run.end());
@@ -172,7 +172,7 @@ record LocalWalStorage(
                                             answer.past().end())));
             return damage.<WalStorage.Check>map(
                             cause -> new WalStorage.Check.Damaged(new WalDamage(survey.readable(), cause)))
-                    .orElseGet(WalStorage.Check.Readable::new);
+                    .orElseGet(WalStorage.Check.Intact::new);
         } catch (IOException e) {
             return new WalStorage.Check.Damaged(new WalDamage(Optional.empty(), "cannot read pg_wal: " + e));
         }

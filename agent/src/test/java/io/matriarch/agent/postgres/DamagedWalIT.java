@@ -143,7 +143,7 @@ class DamagedWalIT {
                 assertThat(cause(repair(standby, stuck, target))).contains("readable only up to");
                 assertThat(repair(standby, stuck, target, primary.asUpstream()))
                         .as("%s", damage)
-                        .isEqualTo(new WalStorage.Check.Readable());
+                        .isEqualTo(new WalStorage.Check.Intact());
 
                 awaitReplay(standby, target);
                 assertThat(standby.query("SELECT count(*) FROM t")).isEqualTo(primary.query("SELECT count(*) FROM t"));
@@ -174,7 +174,7 @@ class DamagedWalIT {
                             target,
                             herd.member(1).asUpstream(),
                             herd.member(3).asUpstream()))
-                    .isEqualTo(new WalStorage.Check.Readable());
+                    .isEqualTo(new WalStorage.Check.Intact());
 
             awaitReplay(candidate, target);
             assertThat(candidate.query("SELECT count(*) FROM t")).isEqualTo("2000");
@@ -274,7 +274,7 @@ class DamagedWalIT {
             var received = detachWithAllWal(herd, 2);
             assertDone(primary.server().kill());
             assertThat(primary.server().storage().verify(List.of(standby.asUpstream())))
-                    .isEqualTo(new WalStorage.Check.Readable());
+                    .isEqualTo(new WalStorage.Check.Intact());
 
             Damage.RECORD.inflict(primary, middle);
             Eventually.asserting(
@@ -286,7 +286,7 @@ class DamagedWalIT {
             Damage.TRUNCATED.inflict(primary, middle);
             Files.delete(primary.home().directory().resolve("wal-position"));
             try (var older = primary.afterAgentRestart()) {
-                assertThat(older.storage().verify(List.of())).isEqualTo(new WalStorage.Check.Readable());
+                assertThat(older.storage().verify(List.of())).isEqualTo(new WalStorage.Check.Intact());
                 Eventually.asserting(
                         Herd.LIMIT,
                         () -> assertThat(cause(older.storage().verify(List.of(standby.asUpstream()))))

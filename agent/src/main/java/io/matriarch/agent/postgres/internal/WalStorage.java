@@ -20,12 +20,12 @@ public interface WalStorage {
 
         @Override
         public Check repair(Optional<Lsn> replayed, Optional<Lsn> target, List<Upstream> members) {
-            return new Check.Readable();
+            return new Check.Intact();
         }
 
         @Override
         public Check verify(List<Upstream> members) {
-            return new Check.Readable();
+            return new Check.Intact();
         }
 
         @Override
@@ -60,7 +60,7 @@ public interface WalStorage {
     /** What was found in the WAL. */
     sealed interface Check {
         /** Recovery can go on. */
-        record Readable() implements Check {}
+        record Intact() implements Check {}
 
         /** The target lies inside the record that follows {@code end}. No commit in that record was acknowledged. */
         record EndsInRecord(Lsn end) implements Check {}

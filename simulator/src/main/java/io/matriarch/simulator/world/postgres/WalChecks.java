@@ -68,7 +68,7 @@ record WalChecks(AgentSide agent, Questions questions) {
     private void repair(Data data, ServerWork.RepairWal work, Consumer<WalStorage.Check> done) {
         var at = data.faults.replayEndsAt;
         if (questions.isRecovering() || (!data.hasLostItsEnd() && at == WalFaults.NOWHERE)) {
-            done.accept(new WalStorage.Check.Readable());
+            done.accept(new WalStorage.Check.Intact());
         } else if (data.hasLostItsEnd()) {
             done.accept(damaged(work.replayed(), "the end of its WAL is lost"));
         } else {
@@ -78,7 +78,7 @@ record WalChecks(AgentSide agent, Questions questions) {
                 }
                 done.accept(
                         found
-                                ? new WalStorage.Check.Readable()
+                                ? new WalStorage.Check.Intact()
                                 : damaged(work.replayed(), "no reachable member has the record at " + new Lsn(at)));
             });
         }
@@ -106,7 +106,7 @@ record WalChecks(AgentSide agent, Questions questions) {
                                 found -> done.accept(
                                         found
                                                 ? damaged(readable, "a standby has received more WAL")
-                                                : new WalStorage.Check.Readable())));
+                                                : new WalStorage.Check.Intact())));
     }
 
     private static Optional<String> damage(Data data) {
