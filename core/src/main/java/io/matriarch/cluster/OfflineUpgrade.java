@@ -132,7 +132,10 @@ final class OfflineUpgrade {
 
     List<ClusterEvent> linking() {
         if (isGone(primary)) {
-            return abort(primary + " became unreachable");
+            return withoutPrimary();
+        }
+        if (upgrade.failure().isPresent()) {
+            return abort(upgrade.failure().get());
         }
         if (!upgrade.orders().keySet().stream().allMatch(this::isGone) && !hasLasted(LINK_TIMEOUT)) {
             return List.of();
@@ -163,6 +166,31 @@ final class OfflineUpgrade {
                 .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                 .at(now, "starting %s on PostgreSQL %s".formatted(primary, plan.to()));
         return withStandbys(start, StandbySet.of(acknowledgers));
+    }
+
+    /** The promotion of a standby with other data would have the primary rewound to it, so only an operator can ask for that. */
+    private List<ClusterEvent> withoutPrimary() {
+        var why = primary + " became unreachable";
+        var differing = standbys().stream()
+                .filter(id -> hasMismatch(id) && !hasResult(id, StepResult::foundOtherFormat))
+                .toList();
+        if (differing.isEmpty() || hasMatchingCandidate()) {
+            return abort(why);
+        }
+        return upgrade.failure().isPresent()
+                ? List.of()
+                : List.of(move(UpgradePhase.LINKING)
+                        .failing(why)
+                        .at(
+                                now,
+                                "waiting for %s, which is unreachable: the files of %s differ from it. `matriarch upgrade %s --rollback` promotes a standby anyway"
+                                        .formatted(primary, UpgradeMove.names(differing), state.name())));
+    }
+
+    private boolean hasMatchingCandidate() {
+        return standbys().stream()
+                .anyMatch(id ->
+                        matches(id) && state.instance(id).orElseThrow().spec().mayLead());
     }
 
     /** Whether a standby's data differ from the primary's, and no other standby shows which copy is wrong. */
@@ -247,8 +275,7 @@ final class OfflineUpgrade {
         }
         var matching = standbys().stream().filter(this::matches).toList();
         var areEnough = isGone(primary)
-                ? matching.stream()
-                        .anyMatch(id -> state.instance(id).orElseThrow().spec().mayLead())
+                ? hasMatchingCandidate()
                 : !matching.isEmpty()
                         && state.standbys().count(matching) >= state.standbys().acknowledgements();
         var names = UpgradeMove.names(differing);

@@ -28,6 +28,7 @@ import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.testing.Scene;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -201,6 +202,48 @@ final class MajorUpgradeProgressTest {
 
         assertThat(agents.run().scene.state().isLedBy(instance(3))).isTrue();
         assertThat(agents.cloned).containsExactly(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ifAllStandbysDifferOnlyAnOperatorReplacesALostPrimary(boolean returns) {
+        var agents = started(false);
+        agents.mismatching.addAll(List.of("LINK 2", "VERIFY 3"));
+        agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.LINKING)))
+                .lose(1);
+        agents.scene.after(Duration.ofMinutes(5));
+        for (var seq : List.of(2, 3)) {
+            var result = StepResult.mismatch(seq == 2 ? UpgradeStep.LINK : UpgradeStep.VERIFY, "base/5/100 is missing");
+            agents.scene.happened(new MajorUpgradeStepEnded(
+                    agents.scene.state().majorUpgrade().orElseThrow().id(), instance(seq), result, agents.scene.now()));
+        }
+        assertThat(agents.run().phase()).contains(UpgradePhase.LINKING);
+
+        if (returns) {
+            agents.bringBack();
+        } else {
+            agents.ask(new UpgradeRequest.Rollback());
+        }
+
+        assertThat(agents.run().scene.state().isLedBy(instance(1))).isEqualTo(returns);
+        assertThat(agents.end().succeeded()).isFalse();
+        assertThat(agents.cloned).isEmpty();
+    }
+
+    @Test
+    void afterARollbackTheFallbackIsNotTakenForAnOlderCopy() {
+        var state = started(false)
+                .run()
+                .ask(new UpgradeRequest.Rollback())
+                .run()
+                .scene
+                .state();
+
+        assertThat(state.majorUpgrade()).isEmpty();
+        assertThat(Assignments.of(state, instance(3)).orElseThrow())
+                .isInstanceOfSatisfying(
+                        Assignment.Lead.class,
+                        lead -> assertThat(lead.history()).isEmpty());
     }
 
     @Test
