@@ -80,6 +80,7 @@ public final class IncidentLog {
         rebuild.wal()
                 .flatMap(wal -> incidents.reversed().stream()
                         .takeWhile(incident -> !incident.first().event().at().isBefore(since))
+                        .filter(incident -> incident.before().system().equals(state.system()))
                         .filter(incident -> incident.ends(wal.timeline()))
                         .findFirst()
                         .or(() -> last().filter(_ -> wal.beyondDecision())))

@@ -160,18 +160,29 @@ final class IncidentLoss {
 
     private static Incident.Loss measured(IncidentEvents events, PossibleLoss bound) {
         var rpo = events.before().settings().rpoBytes();
-        var found = discardedBy(events.oldPrimary(), events);
+        var member = Stream.concat(Stream.of(events.oldPrimary()), events.rebuilds().keySet().stream())
+                .max(Comparator.comparing(id ->
+                        discardedBy(id, events).flatMap(DiscardedWal::commits).orElse(-1L)))
+                .orElseThrow();
+        // Only the old primary's whole WAL shows everything that was committed.
+        var isAll = member.equals(events.oldPrimary())
+                && Optional.ofNullable(events.rebuilds().get(member))
+                        .flatMap(Rebuild::unreadable)
+                        .isEmpty();
+        var found =
+                discardedBy(member, events).filter(wal -> isAll || wal.commits().orElse(0L) > 0);
         var committed = found.flatMap(IncidentLoss::committedBytes);
         var commits = found.flatMap(DiscardedWal::commits);
         var unacknowledged = events.before().isQuorum() && bound.equals(PossibleLoss.NONE);
         var withinRpo = committed
                 .filter(_ -> !unacknowledged)
                 .map(bytes -> bytes <= rpo && (rpo > 0 || commits.orElseThrow() == 0))
+                .filter(within -> isAll || !within)
                 .or(() -> verdict(bound, rpo));
         var text = EventSentences.words(bound);
         if (commits.isPresent()) {
-            text = words(
-                    commits.get(), committed.orElseThrow(), unacknowledged, isQuarantined(events.oldPrimary(), events));
+            text = (isAll || unacknowledged ? "" : "at least ")
+                    + words(commits.get(), committed.orElseThrow(), unacknowledged, isQuarantined(member, events));
         }
         return new Incident.Loss(
                 Optional.of(bound.knownBytes()), bound.atMostBytes(), committed, commits, withinRpo, text);

@@ -21,6 +21,7 @@ import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -165,6 +166,25 @@ class IncidentLogTest {
                 .startsWith("7 transactions committed")
                 .endsWith("discarded by a clone");
         assertThat(incident(scene).loss().committedBytes()).contains(2L << 20);
+    }
+
+    @Test
+    void theDiscardOfAStandbyOrOfDamagedWalIsALowerBound() {
+        var whole = discarding(Rebuild.Method.CLONE, false);
+        var damaged = new Rebuild(
+                "id",
+                whole.method(),
+                whole.epoch(),
+                whole.source(),
+                "damaged",
+                whole.wal(),
+                Optional.of("its end is lost"));
+        Map.of(3, whole, 1, damaged).forEach((seq, rebuild) -> {
+            var scene = Failures.failover();
+            scene.happened(new InstanceRebuildStarted(Scene.instance(seq), rebuild, scene.now()));
+
+            assertThat(incident(scene).loss().text()).startsWith("at least 7 transactions committed");
+        });
     }
 
     @Test
