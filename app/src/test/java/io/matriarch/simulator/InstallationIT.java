@@ -95,7 +95,9 @@ final class InstallationIT {
         var queries = dashboard.findValuesAsText("expr");
         assertThat(queries).isNotEmpty();
 
-        var named = metricsIn(String.join(" ", rules) + " " + String.join(" ", queries));
+        var named = new ArrayList<>(metricsIn(String.join(" ", rules) + " " + String.join(" ", queries)));
+        // It has a series for each webhook, and the demo has none.
+        assertThat(named.remove("matriarch_webhook_failing_seconds")).isTrue();
         eventually(() -> prometheus.metrics().containsAll(named));
         for (var query : queries) {
             var asked = query.replace("$cls", "pg-demo").replace("$__rate_interval", "1m");

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The storage conditions of instances as gauges. A sound instance has no sample. */
+/** The storage conditions of instances as gauges.  */
 final class StorageMetrics {
     private final MultiGauge damaged;
     private final MultiGauge kept;
@@ -33,14 +33,13 @@ final class StorageMetrics {
                 views.stream()
                         .flatMap(view -> view.live().stream())
                         .flatMap(live -> live.observed().nodes().stream())
-                        .filter(node -> node.storage().filter(condition).isPresent())
                         .<MultiGauge.Row<?>>map(node -> MultiGauge.Row.of(
                                 Tags.of(
                                         "cls",
                                         node.instance().cluster().value(),
                                         "ins",
                                         node.instance().value()),
-                                1))
+                                node.storage().filter(condition).isPresent() ? 1 : 0))
                         .toList(),
                 true);
     }
