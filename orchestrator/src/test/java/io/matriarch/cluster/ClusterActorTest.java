@@ -30,6 +30,7 @@ import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSchedule;
@@ -186,7 +187,7 @@ class ClusterActorTest {
                 java.time.Duration.ofSeconds(10),
                 () -> assertThat(assignedTo(instance(2)))
                         .contains(new Assignment.Lead(
-                                new Epoch(2), false, scene.state().system(), Optional.empty())));
+                                new Epoch(2), false, scene.state().system(), Optional.of(Lsn.parse("0/3000500")))));
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
                 () -> assertThat(assignedTo(instance(1)))

@@ -7,17 +7,22 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.explain.EventTypes;
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.journal.JournalConfig;
+import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.projection.Subscriptions;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +34,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
 class WebhookSenderTest {
@@ -76,6 +82,18 @@ class WebhookSenderTest {
 
     private static Subscriptions.Item item(ClusterName cluster, long sequence, ClusterEvent event) {
         return new Subscriptions.Item(cluster, new EventLog.Entry(sequence, event));
+    }
+
+    @Test
+    void servesTheMetricThatTheAlertNames(@TempDir Path directory) {
+        var pager = sender(Optional.empty(), List.of()).webhook();
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        try (var journal = JournalDatabase.open(JournalConfig.inFile(directory.resolve("journal")));
+                var webhooks = new Webhooks(List.of(pager), journal.dataSource(), () -> now, _ -> {})) {
+            webhooks.bindTo(registry);
+
+            assertThat(registry.scrape()).contains("matriarch_webhook_failing_seconds{webhook=\"pager\"} 0");
+        }
     }
 
     @Test
