@@ -74,6 +74,8 @@ final class Comparison {
     Fit with(Upstream leader) {
         try (var history = historyOf(leader)) {
             var report = look.get();
+            // Before the leader is asked: a streaming standby would otherwise seem to be ahead of it.
+            var ours = report.flatMap(this::ownPast);
             var theirs = history.past();
             if (!(theirs instanceof Sql.Answer.Value<Fitness.Past>(var past))) {
                 return new Fit.Unknown(leader.instance() + ": " + theirs.problem());
@@ -81,7 +83,7 @@ final class Comparison {
             if (report.isEmpty() && wal.isStopped()) {
                 return whenStopped(leader, past, history);
             }
-            var ours = report.flatMap(this::ownPast);
+
             if (ours.isEmpty()) {
                 return whenEndIsUnknown(leader, past, history);
             }
