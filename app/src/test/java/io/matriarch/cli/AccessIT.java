@@ -152,6 +152,8 @@ class AccessIT {
         assertThat(accepted("GET /v1/whoami", carol)).isBetween(125, 128);
         assertThat(accepted("GET /v1/whoami", dave)).isBetween(50, 64);
         assertThat(status(send("GET /v1/whoami", server.adminToken, ""))).isEqualTo(200);
+        var export = admin("audit", "export");
+        assertThat(export.exitCode()).as(export.err()).isZero();
 
         closeSockets();
         Eventually.within(Duration.ofSeconds(30), () -> {

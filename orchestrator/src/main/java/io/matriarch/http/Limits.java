@@ -22,7 +22,10 @@ final class Limits {
     static final int CONNECTIONS_NOT_FOR_VIEWERS = 64;
 
     /** Event streams and downloads. */
-    static final int STREAMS = 256;
+    static final int STREAMS = 272;
+
+    /** Dashboards cannot keep a backup of the journal or an audit export out. */
+    static final int STREAMS_NOT_FOR_VIEWERS = 16;
 
     static final int STREAMS_PER_TOKEN = 128;
 

@@ -7,6 +7,7 @@ import akka.stream.KillSwitches;
 import akka.stream.Materializer;
 import akka.stream.SharedKillSwitch;
 import io.matriarch.access.Quota;
+import io.matriarch.protocol.access.ApiRole;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -36,11 +37,12 @@ final class Streams {
         if (!entity.isChunked()) {
             return response;
         }
-        var share = quota.take(login.caller().name(), 1, 0)
+        var reserved = login.caller().role() == ApiRole.VIEWER ? Limits.STREAMS_NOT_FOR_VIEWERS : 0;
+        var share = quota.take(login.caller().name(), 1, reserved)
                 .orElseThrow(() -> new Rejection(
                         Fault.TOO_MANY,
                         "too many open streams; the limits are %d for a token and %d in all"
-                                .formatted(Limits.STREAMS_PER_TOKEN, Limits.STREAMS)));
+                                .formatted(Limits.STREAMS_PER_TOKEN, Limits.STREAMS - reserved)));
         var neverStarted = materializer
                 .system()
                 .scheduler()
