@@ -115,7 +115,8 @@ etcd_facts() {
         if [ -e "$path" ]; then say etcd other "$path"; fi
     done
     if grep -qs '^ *[A-Z]' /etc/default/etcd; then say etcd other /etc/default/etcd; fi
-    [ -n "$pid" ] || return 0
+    # Of several processes it is unknown which is the member that was asked about.
+    [ "$(grep -lsx etcd /proc/[0-9]*/comm)" = "/proc/$pid/comm" ] || return 0
     # shellcheck disable=SC2086 # a list of files
     value=$({ cat $settings; tr '\0' '\n' <"/proc/$pid/environ"; tr '\0' ' ' <"/proc/$pid/cmdline"; echo; } 2>/dev/null | retention)
     if [ -n "$value" ] || [ -r "/proc/$pid/environ" ]; then say etcd retention "${value:-0}"; fi
