@@ -84,12 +84,12 @@ public final class Assignments {
                 .map(leader -> new RecordedHistory(leader.timeline(), leader.begins()));
     }
 
-    /** Only with its position on record: a major upgrade records a timeline whose promotion may never have happened. */
+    /** A major upgrade records its primary's timeline before that is promoted, and stays in the state until it has been. */
     private Optional<RecordedHistory> promotion() {
         return history()
                 .filter(history -> history.timeline().value() > 1
-                        && state.leader().flatMap(Leadership::begins).isPresent()
-                        && state.majorUpgrade().isEmpty());
+                        && (state.leader().flatMap(Leadership::begins).isPresent()
+                                || state.majorUpgrade().isEmpty()));
     }
 
     /** A restore gives up all that the other members have, and may reuse their timeline ID. */

@@ -70,6 +70,9 @@ final class MajorUpgradeProgress {
         if (phase == UpgradePhase.CHECKING || phase == UpgradePhase.REHEARSING) {
             return Optional.of(new MajorUpgradeProgress(state, seen, now, ids).refuse(why));
         }
+        if (phase == UpgradePhase.ABORTING) {
+            return new OfflineUpgrade(state, seen, now, ids).admitDiffering();
+        }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
                 ? Optional.of(new OfflineUpgrade(state, seen, now, ids).abort(why))
                 : Optional.empty();

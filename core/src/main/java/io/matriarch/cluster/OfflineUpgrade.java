@@ -46,6 +46,9 @@ final class OfflineUpgrade {
     /** After this the failover policy takes over from a primary that has not started. */
     static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
+    /** Ends the recorded reason of an abort where other standbys have shown that the primary's files are the right ones. */
+    private static final String CLONING = " will be cloned, upgrade again after that";
+
     private final ClusterState state;
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
@@ -132,7 +135,7 @@ final class OfflineUpgrade {
 
     List<ClusterEvent> linking() {
         if (isGone(primary)) {
-            return withoutPrimary();
+            return abort(primary + " became unreachable");
         }
         if (upgrade.failure().isPresent()) {
             return abort(upgrade.failure().get());
@@ -166,25 +169,6 @@ final class OfflineUpgrade {
                 .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                 .at(now, "starting %s on PostgreSQL %s".formatted(primary, plan.to()));
         return withStandbys(start, StandbySet.of(acknowledgers));
-    }
-
-    /** The promotion of a standby with other data would have the primary rewound to it, so only an operator can ask for that. */
-    private List<ClusterEvent> withoutPrimary() {
-        var why = primary + " became unreachable";
-        var differing = standbys().stream()
-                .filter(id -> hasMismatch(id) && !hasResult(id, StepResult::foundOtherFormat))
-                .toList();
-        if (differing.isEmpty() || hasMatchingCandidate()) {
-            return abort(why);
-        }
-        return upgrade.failure().isPresent()
-                ? List.of()
-                : List.of(move(UpgradePhase.LINKING)
-                        .failing(why)
-                        .at(
-                                now,
-                                "waiting for %s, which is unreachable: the files of %s differ from it. `matriarch upgrade %s --rollback` promotes a standby anyway"
-                                        .formatted(primary, UpgradeMove.names(differing), state.name())));
     }
 
     private boolean hasMatchingCandidate() {
@@ -280,22 +264,28 @@ final class OfflineUpgrade {
                         && state.standbys().count(matching) >= state.standbys().acknowledgements();
         var names = UpgradeMove.names(differing);
         return areEnough
-                ? abort("%s; %s will be cloned, upgrade again after that".formatted(why, names), differing)
+                ? abort(why + "; " + names + CLONING, differing)
                 : abort(
                         "%s; if the primary's files are sound, run `matriarch reinit` for %s and upgrade again"
                                 .formatted(why, names),
-                        List.of());
+                        differing());
     }
 
-    /** The members {@code toClone} have nothing to undo. They keep their result, by which {@link MajorUpgradeProgress} has them cloned. */
-    private List<ClusterEvent> abort(String why, List<InstanceId> toClone) {
+    /** The members {@code differing} have nothing to undo. They keep their result, and so are not promoted. */
+    private List<ClusterEvent> abort(String why, List<InstanceId> differing) {
         var all = state.instances().keySet();
         return List.of(move(UpgradePhase.ABORTING)
                 .inNextEpoch(seen)
                 .failing(why)
                 .hold(all)
-                .order(all.stream().filter(id -> !toClone.contains(id)).toList(), UpgradeStep.UNDO)
-                .at(now, "aborting: " + why));
+                .order(all.stream().filter(id -> !differing.contains(id)).toList(), UpgradeStep.UNDO)
+                .at(
+                        now,
+                        "aborting: " + why
+                                + (differing.isEmpty()
+                                        ? ""
+                                        : ". If %s is lost, %s takes over only after `matriarch upgrade %s --rollback`"
+                                                .formatted(primary, UpgradeMove.names(differing), state.name()))));
     }
 
     /**
@@ -321,6 +311,28 @@ final class OfflineUpgrade {
                 .orElseGet(() -> hasMismatch(primary) && standbys().stream().allMatch(this::cannotTakeOver)
                         ? restart(restartOn(primary, leader().timeline()), primary)
                         : List.of());
+    }
+
+    /** The promotion of a standby with other data would have the primary rewound to it, so only an operator can ask for that. */
+    Optional<List<ClusterEvent>> admitDiffering() {
+        var isPrimaryOut =
+                isGone(primary) || hasResult(primary, result -> result.failure().isPresent());
+        return Optional.of(differing())
+                .filter(differing -> isPrimaryOut && !differing.isEmpty())
+                .map(differing -> List.of(move(UpgradePhase.ABORTING)
+                        .order(differing, UpgradeStep.UNDO)
+                        .at(now, "an operator allows the promotion of " + UpgradeMove.names(differing))));
+    }
+
+    /** The standbys whose data were found to differ from the primary's. */
+    private List<InstanceId> differing() {
+        return standbys().stream()
+                .filter(id -> hasResult(
+                        id,
+                        result -> result.foundMismatch()
+                                && !result.foundOtherFormat()
+                                && result.step() != UpgradeStep.UNDO))
+                .toList();
     }
 
     /** Whether waiting for it could keep the cluster offline for ever. */
@@ -360,7 +372,14 @@ final class OfflineUpgrade {
     }
 
     private UpgradeMove restartOn(InstanceId id, Timeline timeline) {
-        return move(UpgradePhase.RESTARTING).inNextEpoch(seen).ledBy(id, upgrade.oldSystem(), plan.from(), timeline);
+        // A member that still has a mismatch as its result afterwards is cloned.
+        var keeping = upgrade.failure().filter(why -> why.endsWith(CLONING)).isPresent()
+                ? List.<InstanceId>of()
+                : differing();
+        return move(UpgradePhase.RESTARTING)
+                .inNextEpoch(seen)
+                .order(keeping, UpgradeStep.UNDO)
+                .ledBy(id, upgrade.oldSystem(), plan.from(), timeline);
     }
 
     private List<ClusterEvent> restart(UpgradeMove move, InstanceId id) {

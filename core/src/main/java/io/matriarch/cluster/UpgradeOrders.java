@@ -79,6 +79,14 @@ public final class UpgradeOrders {
                                         upgrade.plan().from(),
                                         upgrade.plan().to(),
                                         upgrade.upgraded()))));
+        // An upgrade is not over while the primary that it has left behind does not run.
+        state.leader()
+                .filter(_ -> state.suspicion().isPresent())
+                .filter(_ -> state.majorUpgrade()
+                        .filter(upgrade -> upgrade.phase() == UpgradePhase.CLOSING
+                                && upgrade.failure().isPresent())
+                        .isPresent())
+                .ifPresent(leader -> orders.remove(leader.instance()));
         return orders;
     }
 

@@ -38,6 +38,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RestartPlan;
@@ -77,7 +78,8 @@ final class AdoptionProgressTest {
                         "etcd records epoch 4, acquired by pg-test-2; the journal ends at epoch 0",
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
-                .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty()));
+                .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty())
+                        .continuing(Optional.of(new RecordedHistory(new Timeline(4), Optional.empty()))));
         assertThat(state.replacesUntil()).contains(now);
     }
 

@@ -28,7 +28,6 @@ import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.testing.Scene;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -211,13 +210,8 @@ final class MajorUpgradeProgressTest {
         agents.mismatching.addAll(List.of("LINK 2", "VERIFY 3"));
         agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.LINKING)))
                 .lose(1);
-        agents.scene.after(Duration.ofMinutes(5));
-        for (var seq : List.of(2, 3)) {
-            var result = StepResult.mismatch(seq == 2 ? UpgradeStep.LINK : UpgradeStep.VERIFY, "base/5/100 is missing");
-            agents.scene.happened(new MajorUpgradeStepEnded(
-                    agents.scene.state().majorUpgrade().orElseThrow().id(), instance(seq), result, agents.scene.now()));
-        }
-        assertThat(agents.run().phase()).contains(UpgradePhase.LINKING);
+
+        assertThat(agents.run().phase()).contains(UpgradePhase.ABORTING);
 
         if (returns) {
             agents.bringBack();
@@ -231,19 +225,25 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
-    void afterARollbackTheFallbackIsNotTakenForAnOlderCopy() {
-        var state = started(false)
-                .run()
-                .ask(new UpgradeRequest.Rollback())
-                .run()
-                .scene
-                .state();
+    void aFallbackCanBeAnOlderCopyOnlyOnceItHasBeenPromoted() {
+        var agents = started(false).run().ask(new UpgradeRequest.Rollback());
+        var scene = agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.RESTARTING))).scene;
 
-        assertThat(state.majorUpgrade()).isEmpty();
-        assertThat(Assignments.of(state, instance(3)).orElseThrow())
-                .isInstanceOfSatisfying(
-                        Assignment.Lead.class,
-                        lead -> assertThat(lead.history()).isEmpty());
+        scene.paused()
+                .after(OfflineUpgrade.START_TIMEOUT)
+                .stopped(3, "0/3000000")
+                .react();
+
+        assertThat(agents.phase()).contains(UpgradePhase.CLOSING);
+        assertThat(UpgradeOrders.outstanding(scene.state())).doesNotContainKey(instance(3));
+        assertThat(((Assignment.Lead) Assignments.of(scene.state(), instance(3)).orElseThrow()).history())
+                .isEmpty();
+
+        scene.leaderKeyHeldBy(3).primaryAt(3, "0/3000000").react();
+
+        assertThat(agents.run().phase()).isEmpty();
+        assertThat(((Assignment.Lead) Assignments.of(scene.state(), instance(3)).orElseThrow()).history())
+                .isPresent();
     }
 
     @Test
