@@ -20,6 +20,9 @@ final class Comparison {
 
     private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
 
+    /** Twice the default {@code wal_decode_buffer_size}. */
+    private static final long READ_AHEAD_BYTES = 1 << 20;
+
     private final Home home;
     private final Supplier<ServerSettings> settings;
     private final ReplicationLogin login;
@@ -91,6 +94,11 @@ final class Comparison {
             if (!(fit instanceof Fit.CanStream)) {
                 return fit;
             }
+            var replayed = report.flatMap(PostgresReport::replayed);
+            if (replayed.isPresent()
+                    && hasSkippedRecords(replayed.get(), ours.get().end())) {
+                return new Fit.OtherFork(replayed.get(), ours.get().end());
+            }
             var kept = ifWalIsKept(ours.get().end(), leader, past, history);
             return kept instanceof Fit.CanStream
                             && report.filter(PostgresReport::replayIsBlocked).isPresent()
@@ -100,6 +108,14 @@ final class Comparison {
         } catch (IOException e) {
             return new Fit.Unknown("cannot read the local data directory: " + e.getMessage());
         }
+    }
+
+    /** Streaming would rewrite that page, and recovery would go on after the records that it has dropped. */
+    private boolean hasSkippedRecords(Lsn replayed, Lsn end) throws IOException {
+        return !replayed.isAtLeast(end)
+                && new WalFiles(home.data())
+                        .read(inspection.control(), replayed, end.min(new Lsn(replayed.value() + READ_AHEAD_BYTES)))
+                        .skipsRecords();
     }
 
     /** A standby fetches unreadable WAL again by streaming. Anything else with such WAL is cloned: pg_rewind would miss the changes in it. */

@@ -207,9 +207,12 @@ record LocalWalStorage(
                             survey.damage())
                     : discard;
         } catch (IOException e) {
-            return new WalStorage.Discard.Known(
-                    wal.lastNoted(theirs.system()).flatMap(end -> discardedUpTo(end, theirs, recorded)),
-                    Optional.of("cannot read pg_wal: " + e));
+            var discard = wal.lastNoted(theirs.system())
+                    .map(end -> discardedUpTo(end, theirs, recorded))
+                    .orElseGet(() -> new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
+            return discard instanceof WalStorage.Discard.Known known
+                    ? new WalStorage.Discard.Known(known.wal(), Optional.of("cannot read pg_wal: " + e))
+                    : discard;
         }
     }
 
@@ -228,16 +231,13 @@ record LocalWalStorage(
     }
 
     /** By the noted position alone, on the assumption that it came there by the upstream's history. */
-    private static Optional<DiscardedWal> discardedUpTo(
+    private static WalStorage.Discard discardedUpTo(
             WalPosition end, Fitness.Past theirs, Optional<RecordedHistory> recorded) {
         var earlier = theirs.history().ancestors().stream()
                 .filter(ancestor -> ancestor.timeline().compareTo(end.timeline()) < 0)
                 .toList();
         var ours = new Fitness.Past(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
-        return DiscardRule.assess(Fitness.of(ours, theirs), ours, theirs, recorded, _ -> Optional.empty())
-                        instanceof WalStorage.Discard.Known known
-                ? known.wal()
-                : Optional.empty();
+        return DiscardRule.assess(Fitness.of(ours, theirs), ours, theirs, recorded, _ -> Optional.empty());
     }
 
     private Optional<Lsn> firstRecordEnd(ControlFile control, Lsn start) {

@@ -57,7 +57,7 @@ final class WalRecords {
 
     /** What was found at a position. */
     private sealed interface Found {
-        record Whole(long end) implements Found {}
+        record Whole(long end, int checksum) implements Found {}
 
         /** It was given up, and the next record is on that page. */
         record GivenUp(long page) implements Found {}
@@ -76,7 +76,7 @@ final class WalRecords {
             }
             var record = behindHeader(position);
             switch (read(record, previous)) {
-                case Found.Whole(var behind) -> {
+                case Found.Whole(var behind, var _) -> {
                     previous = record;
                     position = behind;
                     if (record >= start.value()) {
@@ -113,7 +113,7 @@ final class WalRecords {
         while (!end.isAtLeast(limit)) {
             var record = behindHeader(position);
             switch (read(record, previous)) {
-                case Found.Whole(var behind) -> {
+                case Found.Whole(var behind, var _) -> {
                     previous = record;
                     position = behind;
                     end = new Lsn(behind);
@@ -126,6 +126,18 @@ final class WalRecords {
             }
         }
         return new Run(end, end, false);
+    }
+
+    /** The checksum of the record to which {@code position} or its padding belongs; empty unless all from the one at {@code start} are whole. */
+    Optional<Integer> checksumAt(long start, long position) throws IOException {
+        var next = start;
+        while (read(behindHeader(next), -1) instanceof Found.Whole(var behind, var checksum)) {
+            if (behind > position) {
+                return Optional.of(checksum);
+            }
+            next = behind;
+        }
+        return Optional.empty();
     }
 
     private Optional<Long> lastSplit(long start, long previous) throws IOException {
@@ -223,7 +235,7 @@ final class WalRecords {
                     Byte.toUnsignedInt(header.get(INFO)),
                     body.flip());
         }
-        return new Found.Whole(behind(start, length, header));
+        return new Found.Whole(behind(start, length, header), header.getInt(CHECKSUM));
     }
 
     private long behind(long start, int length, ByteBuffer header) {

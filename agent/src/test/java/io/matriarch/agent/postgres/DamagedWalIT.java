@@ -335,6 +335,9 @@ class DamagedWalIT {
             var end = detachWithAllWal(herd, 2);
             assertDone(standby.server().kill());
 
+            Damage.PAGE_HEADER.inflict(primary, new Lsn(end.value() - 1_000));
+            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+
             Damage.RECORD.inflict(primary, new Lsn(end.value() - 1_000));
             assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
 
@@ -384,9 +387,31 @@ class DamagedWalIT {
 
             assertThat(cause(repair(standby, replayAll(standby), target, primary.asUpstream())))
                     .contains("wrong timeline ID");
+            assertThat(standby.server().fitFor(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
 
             assertDone(standby.server().kill());
             assertThat(standby.server().fitFor(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
+        }
+    }
+
+    @Test
+    void bytesThatNoRecordCoversAreNoFork() throws IOException {
+        try (var herd = Herd.streaming(2)) {
+            var primary = herd.member(1);
+            var standby = herd.member(2);
+            insert(primary);
+            // The record has 57 bytes, and is padded to 64.
+            var padded = Lsn.parse(primary.query("SELECT pg_logical_emit_message(true, 'test', 'xx')"));
+            detachWithAllWal(herd, 2);
+            assertDone(standby.server().kill());
+
+            try (var file = FileChannel.open(segment(primary, padded), StandardOpenOption.WRITE)) {
+                var offset = padded.value() % SEGMENT_BYTES - 1;
+                file.write(StandardCharsets.US_ASCII.encode("p"), offset);
+                file.write(StandardCharsets.US_ASCII.encode("tl"), offset / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES + 4);
+            }
+
+            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
         }
     }
 }
