@@ -249,7 +249,9 @@ final class LossWithinRpo implements Checker {
         }
         // ReadableCommitsSurvive judges whether that could have been noticed.
         if (rpo.isAlwaysQuorum()
-                && lostByDisks.stream().anyMatch(lost -> !lost.from().isAtLeast(gone.lastEnd()))) {
+                && lostByDisks.stream()
+                        .anyMatch(lost -> !lost.from().isAtLeast(gone.lastEnd())
+                                && !gone.forkedAt().isAtLeast(lost.to()))) {
             return Optional.of(Exemption.WAL_LOST_WITHOUT_TRACE.reason());
         }
         var powerless = decided.isPresent()

@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
  * write while it lacks an acknowledged commit that a member can read, and no such member is rewound or cloned, unless an operator forced that.
  */
 final class ReadableCommitsSurvive implements Checker {
+    /** From the return of a host until its standby answers, and the primary's crash recovery after it has asked. */
+    private static final Duration BOOT = Duration.ofSeconds(15);
+
     private final Scene scene;
     private final Disks disks;
     private final Rpo rpo;
@@ -119,7 +123,8 @@ final class ReadableCommitsSurvive implements Checker {
         }
         var first = stranded.getFirst();
         var losses = untraced.stream()
-                .filter(lost -> !lost.from().isAtLeast(first.write().end()))
+                .filter(lost -> !lost.from().isAtLeast(first.write().end())
+                        && lost.to().isAtLeast(first.write().end()))
                 .toList();
         var isRestart = first.write().timeline().equals(became.timeline());
         excused = losses.stream()
@@ -145,7 +150,7 @@ final class ReadableCommitsSurvive implements Checker {
     private boolean isOutOfReach(InstanceId member, long atNanos) {
         return scene.troubles().all().stream()
                 .anyMatch(trouble -> trouble.hits(member)
-                        && trouble.beganNanos() <= atNanos
+                        && trouble.isFelt(atNanos, BOOT.toNanos())
                         && (trouble.fault() instanceof Fault.HostCrashed
                                 || trouble.fault() instanceof Fault.PowerLost));
     }
