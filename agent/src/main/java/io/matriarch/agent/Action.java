@@ -48,6 +48,9 @@ public sealed interface Action {
     /** A look at the repository of backups; on the leader it is made ready for the server first. */
     record LookAtArchive(long id, ServerSettings settings, boolean leads) implements Action {}
 
+    /** Stop the backup or restore {@code running}, and delete what a restore of that operation has made. */
+    record CancelJob(OperationId operation, Optional<Long> running) implements Action {}
+
     /** Take a backup of the server. */
     record Backup(long id, ServerSettings settings, BackupType type) implements Action {}
 

@@ -72,6 +72,7 @@ final class AgentLoop {
 
     private final BlockingQueue<Input> inputs;
     private final Ticker ticker;
+    private final ArchiveJobs jobs = new ArchiveJobs();
     private final Outlets outlets;
     private final ServerWorker worker;
     private AgentState state;
@@ -160,11 +161,18 @@ final class AgentLoop {
             case Action.LookAtArchive(var id, var settings, var leads) ->
                 beside("archive", () -> inputs.add(new Input.ArchiveSeen(id, look(settings, leads))));
             case Action.Backup(var id, var settings, var type) ->
-                beside("backup", () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type))));
+                jobs.start("backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type))));
             case Action.Restore(var id, var settings, var operation, var restoration) ->
-                beside(
+                jobs.start(
                         "restore",
+                        id,
                         () -> inputs.add(new Input.BackedUp(id, restore(id, settings, operation, restoration))));
+            case Action.CancelJob(var operation, var job) ->
+                beside("cancel", () -> {
+                    if (job.map(jobs::stop).orElse(true)) {
+                        outlets.backups().discard(operation);
+                    }
+                });
             case Action.Call(var id, var call) -> {
                 if (!(call instanceof LeaseCall.Renew)) {
                     LOG.debug("etcd: {}", call);

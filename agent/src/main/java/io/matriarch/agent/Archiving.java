@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
@@ -43,6 +44,20 @@ final class Archiving {
         } else {
             turn.archive =
                     turn.archive.ordered(new Archive.Ordered(operation, job, Optional.empty(), Optional.empty()));
+        }
+    }
+
+    /** A job that has begun ends when its program has. Restored data that this server is told to lead with stay. */
+    static void cancel(Turn turn, OperationId operation) {
+        var job = turn.archive.job().filter(ordered -> ordered.operation().equals(operation));
+        var isInUse = turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead
+                && lead.restored().equals(Optional.of(operation));
+        if (job.isPresent() && job.get().id().isEmpty()) {
+            turn.archive = turn.archive.over();
+            end(turn, operation, Optional.of("cancelled"));
+        } else if (!isInUse
+                && (job.isPresent() || turn.config.settings().around().backups().isPresent())) {
+            turn.act(new Action.CancelJob(operation, job.flatMap(Archive.Ordered::id)));
         }
     }
 

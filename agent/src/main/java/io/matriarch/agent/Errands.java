@@ -30,6 +30,19 @@ final class Errands {
         return true;
     }
 
+    /** One that the server is working on is finished. */
+    static void cancel(Turn turn, OperationId operation) {
+        var begun = first(turn).filter(errand -> errand.begun() || !turn.duty.isIdle());
+        var kept = turn.errands.stream()
+                .filter(errand -> !errand.operation().equals(operation)
+                        || begun.filter(errand::equals).isPresent())
+                .toList();
+        if (kept.size() < turn.errands.size()) {
+            turn.errands = kept;
+            PersistentState.taskEnded(turn, new Outcome(operation, Optional.of("cancelled")));
+        }
+    }
+
     /** Whether a restart is under way: it waits for no further word. */
     static boolean isRestarting(Turn turn) {
         return first(turn)

@@ -35,6 +35,10 @@ final class Orders {
             case ToAgent.Configure(var config) -> configure(turn, channel, config);
             case ToAgent.Assign(var assignment) -> assign(turn, channel, underItsName(turn, assignment));
             case ToAgent.Perform perform -> perform(turn, channel, perform);
+            case ToAgent.Cancel(var operation) -> {
+                Errands.cancel(turn, operation);
+                Archiving.cancel(turn, operation);
+            }
             case ToAgent.Consider(var appeal) -> Failsafe.asked(turn, appeal);
             case ToAgent.Confirm(var appeal, var by) -> Failsafe.confirmed(turn, appeal, by);
             // The shell has passed it to the REST client that waits for it.

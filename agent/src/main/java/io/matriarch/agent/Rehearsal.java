@@ -151,6 +151,7 @@ final class Rehearsal {
                     Action.Probe _,
                     Action.Backup _,
                     Action.Restore _,
+                    Action.CancelJob _,
                     Action.KeepConfig _,
                     Action.Send _,
                     Action.HangUp _,

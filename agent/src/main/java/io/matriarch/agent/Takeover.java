@@ -76,10 +76,30 @@ final class Takeover {
         var home = usual.withData(DataLocation.of(usual.directory()));
         try (var server =
                 new AdoptedServer(home, ServerSettings.of(config), account, waiting, InstantSource.system())) {
-            var watchdog = new Takeover(config, home, files, lease, waiting).run(plan, server);
+            var takeover = new Takeover(config, home, files, lease, waiting);
+            var watchdog = config.keepsHandsOff() && server.isRunning()
+                    ? takeover.run(plan, server)
+                    : takeover.runLate(plan, server);
             Files.delete(file);
             return watchdog;
         }
+    }
+
+    /**
+     * The host has rebooted, or the adoption has gone on without it, so the planned assignment may be outdated. The agent starts without
+     * one: it kills a primary, and waits for the orchestrator.
+     */
+    private Closeable runLate(TakeoverPlan plan, AdoptedServer server) throws IOException {
+        if (plan.stopsPatroni()) {
+            runScript("find-patroni", () -> {});
+            runScript("stop-patroni", () -> {});
+        }
+        server.takeFiles();
+        if (!config.keepsHandsOff()) {
+            runScript("drop-former-slots-late", () -> {});
+        }
+        LOG.info("took over {} without an assignment", home.data());
+        return () -> {};
     }
 
     private Closeable run(TakeoverPlan plan, AdoptedServer server) throws IOException {

@@ -165,6 +165,8 @@ final class AgentWorld {
     /** Restores that were begun; none ends by itself. */
     final List<Action.Restore> restores = new ArrayList<>();
 
+    final List<Action.CancelJob> cancelled = new ArrayList<>();
+
     private final List<Action.Serve> held = new ArrayList<>();
 
     AgentWorld() {
@@ -529,6 +531,7 @@ final class AgentWorld {
                 after(1, new Input.Probed(probe.id(), Optional.of(new HostProbe(probe.address(), primaryHost))));
             case Action.Backup backup -> backups.add(backup);
             case Action.Restore restore -> restores.add(restore);
+            case Action.CancelJob job -> cancelled.add(job);
             case Action.KeepConfig _,
                     Action.Send _,
                     Action.HangUp _,

@@ -5,12 +5,9 @@ import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.NewerConfiguration;
-import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -74,22 +71,6 @@ final class AdoptionProgress {
             case Step.Wait(var reason) -> Optional.of(what + ": " + reason);
             case Step.Persist _ -> Optional.of(what + ": adopting it");
         };
-    }
-
-    /** Until the adoption only {@code apply} is accepted, and the removal of a cluster in which no server runs. */
-    static Optional<Refusal> refusal(ClusterState state, ClusterCommand command, Observations seen, Instant now) {
-        var isAllowed = command instanceof ClusterCommand.Apply
-                || (command instanceof ClusterCommand.RemoveCluster remove && isHarmless(remove, state, seen));
-        return isAllowed
-                ? Optional.empty()
-                : obstacle(state, seen, now).map(why -> new Refusal.NotReady(state.name(), why));
-    }
-
-    private static boolean isHarmless(ClusterCommand.RemoveCluster remove, ClusterState state, Observations seen) {
-        return !remove.deleteData()
-                && state.instances().keySet().stream()
-                        .flatMap(id -> seen.node(id).postgres().stream())
-                        .allMatch(PostgresReport::isStopped);
     }
 
     private static Step step(ClusterState state, Observations seen, Instant now) {

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 final class ChangeProgress {
 
     /** How long a leader may write at the checkpoint before it hands over. */
-    private static final Duration CHECKPOINT = Duration.ofMinutes(5);
+    static final Duration CHECKPOINT = Duration.ofMinutes(5);
 
     /** So many changes may come to nothing before that is for want of time. */
     private static final int A_ROUND = 4;

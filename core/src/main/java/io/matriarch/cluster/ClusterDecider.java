@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
@@ -14,8 +15,6 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
-import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -27,7 +26,6 @@ import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRedeclared;
-import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -72,41 +70,67 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
-        var upgrading = MajorUpgradeDecider.refusal(state, command);
-        if (upgrading.isPresent()) {
-            return refused(upgrading.get());
-        }
-        if (HandoverCommands.decides(state, command)) {
-            return HandoverCommands.decide(state, command, now, ids);
-        }
-        var refusal = AdoptionProgress.refusal(state, command, seen, now);
-        if (refusal.isPresent()) {
-            return refused(refusal.get());
-        }
-        return switch (Pausing.guarded(state, command, new ClusterDecider(state, seen, now, ids).decide(command))) {
+        return switch (new ClusterDecider(state, seen, now, ids).admit(command)) {
             case Decision.Accepted(var operation, var events) ->
                 new Decision.Accepted(operation, FirstWrite.superseding(state, events, now));
             case Decision.Refused refused -> refused;
         };
     }
 
+    private Decision admit(ClusterCommand command) {
+        if (isFree()) {
+            if (command instanceof ClusterCommand.Adopt) {
+                return HandoverCommands.start(state, command, now, ids);
+            }
+            return command instanceof ClusterCommand.Apply(var spec)
+                    ? register(spec)
+                    : refused(new Refusal.NoSuchCluster(state.name()));
+        }
+        var target = target(command);
+        if (target.isPresent() && state.instance(target.get()).isEmpty()) {
+            return refused(new Refusal.NoSuchInstance(state.name(), target.get()));
+        }
+        return CommandAdmission.decide(
+                new DecisionContext(state, seen, now, ids),
+                command,
+                target.stream().toList(),
+                () -> Pausing.guarded(state, command, decide(command)));
+    }
+
+    /** The instance that the command names, or on which it would run. */
+    private Optional<InstanceId> target(ClusterCommand command) {
+        return switch (command) {
+            case ClusterCommand.RemoveInstance c -> Optional.of(c.instance());
+            case ClusterCommand.Restart c -> Optional.of(c.instance());
+            case ClusterCommand.Reinit c -> Optional.of(c.instance());
+            case ClusterCommand.Switchover c -> c.candidate();
+            case ClusterCommand.Failover c -> c.candidate();
+            case ClusterCommand.Backup _ -> state.leader().map(Leadership::instance);
+            case ClusterCommand.Restore c -> c.instance().or(this::whereBackupsAre);
+            case ClusterCommand.Apply _,
+                    ClusterCommand.AddInstance _,
+                    ClusterCommand.RemoveCluster _,
+                    ClusterCommand.Adopt _,
+                    ClusterCommand.Release _,
+                    ClusterCommand.Pause _,
+                    ClusterCommand.Resume _,
+                    ClusterCommand.Maintain _,
+                    ClusterCommand.CancelSchedule _,
+                    ClusterCommand.AbortRestart _,
+                    ClusterCommand.Unsupported _,
+                    ClusterCommand.UpgradeMajor _,
+                    ClusterCommand.Rotate _,
+                    ClusterCommand.Abort _ -> Optional.empty();
+        };
+    }
+
     private Decision decide(ClusterCommand command) {
-        if (command instanceof ClusterCommand.Apply apply && isFree()) {
-            return register(apply.spec());
-        }
-        if (command instanceof ClusterCommand.RemoveCluster remove && settlesForLess(remove)) {
-            return removeCluster(remove);
-        }
-        var obstacle = unmanaged();
-        if (obstacle.isPresent()) {
-            return new Decision.Refused(obstacle.get());
-        }
         return switch (command) {
             case ClusterCommand.Apply c -> converge(c.spec());
             case ClusterCommand.AddInstance c -> add(c.instance());
             case ClusterCommand.RemoveInstance c -> removeInstance(c);
             case ClusterCommand.RemoveCluster c -> removeCluster(c);
-            case ClusterCommand.Adopt _, ClusterCommand.Release _ -> HandoverCommands.decide(state, command, now, ids);
+            case ClusterCommand.Adopt _, ClusterCommand.Release _ -> HandoverCommands.start(state, command, now, ids);
             case ClusterCommand.Switchover c ->
                 state.isStandby()
                         ? switchover(c)
@@ -131,6 +155,7 @@ public final class ClusterDecider {
             case ClusterCommand.Backup c -> backup(c.type());
             case ClusterCommand.Restore c -> restore(c);
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
+            case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
         };
     }
 
@@ -144,14 +169,6 @@ public final class ClusterDecider {
         return switch (state.lifecycle()) {
             case UNKNOWN, REMOVED -> true;
             case MANAGED, LEAVING -> false;
-        };
-    }
-
-    private Optional<Refusal> unmanaged() {
-        return switch (state.lifecycle()) {
-            case UNKNOWN, REMOVED -> Optional.of(new Refusal.NoSuchCluster(state.name()));
-            case LEAVING -> Optional.of(new Refusal.NotReady(state.name(), "it is being removed"));
-            case MANAGED -> Optional.empty();
         };
     }
 
@@ -268,21 +285,13 @@ public final class ClusterDecider {
         if (command.deleteData() && state.settings().isGuarded()) {
             return refused(new Refusal.Guarded(state.name()));
         }
-        if (command.deleteData()
-                && state.instance(command.instance()).isPresent()
-                && !seen.node(command.instance()).isAttached()) {
+        if (command.deleteData() && !seen.node(command.instance()).isAttached()) {
+
             return refused(new Refusal.NotReady(
                     state.name(),
                     "the agent of %s is unreachable, so its data cannot be deleted".formatted(command.instance())));
         }
         return startTask(command.instance(), command.deleteData() ? TaskKind.REMOVE_WITH_DATA : TaskKind.REMOVE);
-    }
-
-    /** A removal waits for every node to delete its data; a node that is gone for good would make it wait for ever. */
-    private boolean settlesForLess(ClusterCommand.RemoveCluster command) {
-        return state.lifecycle() == Lifecycle.LEAVING
-                && !command.deleteData()
-                && state.removal().filter(Removal::deleteData).isPresent();
     }
 
     private Decision removeCluster(ClusterCommand.RemoveCluster command) {
@@ -295,37 +304,15 @@ public final class ClusterDecider {
     }
 
     private Decision startTask(InstanceId id, TaskKind kind) {
-        return startTask(id, kind, operation -> new InstanceTaskStarted(operation, id, kind, now));
+        return startTask(kind, operation -> new InstanceTaskStarted(operation, id, kind, now));
     }
 
-    private Decision startTask(InstanceId id, TaskKind kind, Function<OperationId, InstanceTaskStarted> started) {
-        var instance = state.instance(id);
-        if (instance.isEmpty()) {
-            return refused(new Refusal.NoSuchInstance(state.name(), id));
-        }
-        // Whoever is removed may be out of reach for good, and then nothing else that was begun there ever ends. A
-        // backup may take hours,
-        // and can be taken again.
-        var task = instance.get().task();
-        var superseded = task.filter(
-                t -> (kind.removes() && !t.kind().removes()) || (t.kind().isBackup() && !kind.usesRepository()));
-        if (task.isPresent() && superseded.isEmpty()) {
-            return refused(new Refusal.Busy(
-                    "%s of %s".formatted(task.get().kind().word(), id),
-                    task.get().operation()));
-        }
-        if (state.change().isPresent()) {
-            return refused(busy());
-        }
+    private Decision startTask(TaskKind kind, Function<OperationId, InstanceTaskStarted> started) {
         if (state.leader().isEmpty() && !kind.removes()) {
             return refused(new Refusal.NotReady(state.name(), "it has no leader yet"));
         }
         var operation = ids.next();
-        var events = new ArrayList<ClusterEvent>();
-        superseded.ifPresent(
-                t -> events.add(new InstanceTaskFailed(t.operation(), id, "superseded by a " + kind.word(), now)));
-        events.add(started.apply(operation));
-        return new Decision.Accepted(Optional.of(operation), events);
+        return new Decision.Accepted(Optional.of(operation), List.of(started.apply(operation)));
     }
 
     private Decision backup(BackupType type) {
@@ -370,9 +357,7 @@ public final class ClusterDecider {
                             .formatted(id, role.get()))));
         }
         return startTask(
-                id,
-                TaskKind.RESTORE,
-                operation -> InstanceTaskStarted.restore(operation, id, command.restoration(), now));
+                TaskKind.RESTORE, operation -> InstanceTaskStarted.restore(operation, id, command.restoration(), now));
     }
 
     /** A repository on each node holds what was backed up while that one led. */
@@ -389,11 +374,6 @@ public final class ClusterDecider {
                         .isPresent())
                 .findFirst()
                 .or(() -> leader);
-    }
-
-    private Refusal busy() {
-        var change = state.change().orElseThrow();
-        return new Refusal.Busy("a leader change to %s".formatted(change.subject()), change.operation());
     }
 
     private Decision switchover(ClusterCommand.Switchover command) {
@@ -436,12 +416,6 @@ public final class ClusterDecider {
     }
 
     private Optional<Refusal> refusalOfChange(Optional<InstanceId> candidate) {
-        if (candidate.isPresent() && state.instance(candidate.get()).isEmpty()) {
-            return Optional.of(new Refusal.NoSuchInstance(state.name(), candidate.get()));
-        }
-        if (state.change().isPresent()) {
-            return Optional.of(busy());
-        }
         if (state.leader().isEmpty()) {
             return Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"));
         }

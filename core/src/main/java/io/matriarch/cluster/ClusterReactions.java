@@ -15,6 +15,7 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -94,7 +95,7 @@ public final class ClusterReactions {
     static boolean isAllWell(ClusterState state, Observations seen) {
         if (!isCalm(state)
                 || state.rollout().isPresent()
-                || RotationProgress.busy(state).isPresent()) {
+                || state.rotation().flatMap(PasswordRotation::running).isPresent()) {
             return false;
         }
         for (var instance : state.instances().values()) {
@@ -129,7 +130,8 @@ public final class ClusterReactions {
     }
 
     private List<ClusterEvent> endedTasks() {
-        return TaskProgress.events(state, seen, now, task -> !byAgent || AgentReactions.supervises(task));
+        var ended = TaskProgress.events(state, seen, now, task -> !byAgent || AgentReactions.supervises(task));
+        return ended.isEmpty() && !byAgent ? TaskProgress.expired(state, seen, now) : ended;
     }
 
     /** The suspicion remembers who was tried in vain, and a failover that an operator has begun has none. */

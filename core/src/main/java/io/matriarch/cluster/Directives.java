@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
@@ -28,6 +29,25 @@ final class Directives {
         }
         return checkpointAhead(state, instance.id())
                 .or(() -> instance.task().flatMap(task -> work(state, instance.id(), node, task)));
+    }
+
+    /** Whether the journal has ended the task or the removal for which that work was sent. */
+    static boolean hasEnded(ClusterState state, InstanceState instance, ToAgent.Perform sent) {
+        var running =
+                state.removal().map(Removal::operation).or(() -> instance.task().map(InstanceTask::operation));
+        return sent.work() != ToAgent.Work.CHECKPOINT && !running.equals(Optional.of(sent.operation()));
+    }
+
+    /** For work that has ended in the journal before it did on the host, and for restored data that are not going to be used. */
+    static Optional<ToAgent> cancellation(ClusterState state, NodeView node, ToAgent.Perform sent) {
+        var isNeeded = sent.work() == ToAgent.Work.RESTORE
+                ? state.change()
+                        .filter(change -> change.operation().equals(sent.operation()))
+                        .isEmpty()
+                : node.report()
+                        .flatMap(report -> report.outcomeOf(sent.operation()))
+                        .isEmpty();
+        return isNeeded ? Optional.of(new ToAgent.Cancel(sent.operation())) : Optional.empty();
     }
 
     /** So that the shutdown of a switchover has little left to write. */

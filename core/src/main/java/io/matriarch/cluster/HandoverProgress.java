@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Contact;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
@@ -25,17 +26,23 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The next step of an adoption or a release (docs/adopt.md). It takes the place of every other reaction, so Matriarch promotes nothing from
- * the first event of a handover to its last. An adoption that fails before it has touched a server is undone; any later step is repeated.
+ * The next step of an adoption or a release (docs/adopt.md). It takes the place of every other reaction, unless
+ * {@link HandoverRecovery} has turned on automatic failover. An adoption that fails before it has started an agent is undone; any later
+ * step is repeated.
  */
 public final class HandoverProgress {
 
     /** A wait is recorded after this time, and another reason for it no sooner than that again. */
     static final Duration QUIET = Duration.ofSeconds(20);
+
+    /** The steps of an adoption before any Patroni is stopped. */
+    static final Set<HandoverStep> UNDOABLE =
+            Set.of(HandoverStep.INSTALL, HandoverStep.PAUSE_PATRONI, HandoverStep.VERIFY, HandoverStep.PREPARE);
 
     /** What the cluster actor does next. */
     public sealed interface Next {
@@ -57,6 +64,9 @@ public final class HandoverProgress {
 
         /** It may be partly done. */
         record Failed(String why) implements Outcome {}
+
+        /** A step of a release has failed, and no PostgreSQL can be reached on these members. */
+        record Lost(List<InstanceId> instances, String why) implements Outcome {}
     }
 
     private final ClusterState state;
@@ -72,14 +82,24 @@ public final class HandoverProgress {
         this.now = now;
     }
 
+    /** Whether a handover takes the place of every other reaction. */
+    static boolean suspendsFailover(ClusterState state) {
+        return state.handover()
+                .filter(handover -> handover.step() != HandoverStep.DROP_SLOTS
+                        || state.handsOff().isPresent())
+                .isPresent();
+    }
+
     public Next next() {
         return switch (handover.step()) {
-            case INSTALL, PAUSE_PATRONI, PREPARE, DROP_SLOTS, UNDO -> new Next.Perform();
+            case INSTALL, PAUSE_PATRONI, PREPARE, UNDO -> new Next.Perform();
+            case DROP_SLOTS ->
+                suspendsFailover(state) || hasRecovered() ? new Next.Perform() : new Next.Persist(List.of());
             case STOP_AGENTS, RESTORE_PATRONI, START_PATRONI, RESUME_PATRONI -> new Next.Perform();
             // The new epoch has to be above the one in etcd.
             case VERIFY ->
                 seen.key() instanceof LeaderKey.Unknown(var why)
-                        ? new Next.Persist(waiting("etcd is unreachable: " + why))
+                        ? new Next.Persist(withoutEtcd("etcd is unreachable: " + why))
                         : new Next.Perform();
             case START_STANDBY_AGENTS -> await(standbys().map(InstanceState::id), this::whyNotStandby);
             case START_PRIMARY_AGENT -> await(Stream.of(primary()), this::whyNotPrimary);
@@ -96,14 +116,52 @@ public final class HandoverProgress {
             case Outcome.Found found ->
                 Stream.concat(Stream.of(adopted(found)), advance().stream()).toList();
             case Outcome.Failed(var why)
-            when state.leader().isEmpty() && handover.step() != HandoverStep.UNDO ->
+            when UNDOABLE.contains(handover.step()) ->
                 List.of(progressed(HandoverStep.UNDO, Optional.empty(), Optional.of(why)));
             case Outcome.Failed(var why) -> handover.problem().isEmpty() ? problem(why) : waiting(why);
+            case Outcome.Lost lost -> without(lost);
         };
     }
 
+    private List<ClusterEvent> withoutEtcd(String why) {
+        return context().hasLasted(handover.since(), HandoverRecovery.TIMEOUT)
+                ? finished(new Outcome.Failed(why))
+                : waiting(why);
+    }
+
+    private List<ClusterEvent> without(Outcome.Lost lost) {
+        if (handover.kind().adopts() || handover.step() == HandoverStep.UNDO) {
+            return finished(new Outcome.Failed(lost.why()));
+        }
+        var leftOut = recovery().leavingOut(lost);
+        return leftOut.isEmpty() ? finished(new Outcome.Failed(recovery().problem(lost))) : leftOut;
+    }
+
+    /** A standby needs its former slot until it streams from its new one. */
+    private boolean hasRecovered() {
+        return ClusterReactions.isCalm(state)
+                && context().primaryServes()
+                && (context().hasLasted(handover.since(), HandoverRecovery.TIMEOUT)
+                        || standbys()
+                                .map(InstanceState::id)
+                                .allMatch(id ->
+                                        recovery().isLost(id) || whyNotMoved(id).isEmpty()));
+    }
+
+    private DecisionContext context() {
+        return DecisionContext.preview(state, seen, now);
+    }
+
+    private HandoverRecovery recovery() {
+        return new HandoverRecovery(context(), handover);
+    }
+
+    /** An adoption goes on without a lost standby, whose agent takes over when its host is back. */
     private Next await(Stream<InstanceId> instances, Function<InstanceId, Optional<String>> whyNot) {
         return new Next.Persist(instances
+                .filter(id -> !handover.kind().adopts()
+                        || state.isLedBy(id)
+                        || !recovery().isLost(id))
                 .flatMap(id -> whyNot.apply(id).map(why -> id + ": " + why).stream())
                 .findFirst()
                 .map(this::waiting)
@@ -154,9 +212,12 @@ public final class HandoverProgress {
                 .filter(_ ->
                         handover.step() == HandoverStep.UNDO && handover.kind().adopts());
         var isManaged = handover.kind().adopts() && handover.step() != HandoverStep.UNDO;
-        return List.of(
-                new HandoverEnded(handover.operation(), handover.kind(), failure, now),
-                isManaged ? new ClusterResumed(now) : new ClusterRemoved(handover.operation(), false, now));
+        var ended = new HandoverEnded(handover.operation(), handover.kind(), failure, now);
+        return !suspendsFailover(state)
+                ? List.of(ended)
+                : List.of(
+                        ended,
+                        isManaged ? new ClusterResumed(now) : new ClusterRemoved(handover.operation(), false, now));
     }
 
     private ClusterEvent progressed(HandoverStep step, Optional<InstanceId> standby, Optional<String> problem) {
@@ -196,7 +257,10 @@ public final class HandoverProgress {
     }
 
     private Optional<String> whyNotStandby(InstanceId id) {
-        return unless(id, seen.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
+        // One that has stopped is started when it is moved.
+        var isStopped =
+                seen.node(id).postgres().filter(PostgresReport::isStopped).isPresent();
+        return unless(id, isStopped || seen.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
     }
 
     private Optional<String> whyNotPrimary(InstanceId id) {

@@ -1,21 +1,14 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
-import io.matriarch.protocol.cluster.Leadership;
-import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.MajorUpgrade;
-import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
-import io.matriarch.protocol.event.RevocationAbandoned;
-import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.upgrade.UpgradePhase;
@@ -26,10 +19,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Decides the start, the confirmation and the rollback of a major upgrade, and refuses the commands that would disturb one. */
+/** Decides the start, the confirmation and the rollback of a major upgrade. */
 final class MajorUpgradeDecider {
 
     private final ClusterState state;
@@ -53,24 +45,6 @@ final class MajorUpgradeDecider {
             case UpgradeRequest.Rollback _ ->
                 decider.cancel().orElseGet(() -> decider.whenUndecided(decider::rollBack));
         };
-    }
-
-    /** Why {@code command} has to wait for the upgrade. */
-    static Optional<Refusal> refusal(ClusterState state, ClusterCommand command) {
-        return state.majorUpgrade().flatMap(upgrade -> {
-            var isAllowed =
-                    command instanceof ClusterCommand.RemoveCluster || command instanceof ClusterCommand.UpgradeMajor;
-            if (command instanceof ClusterCommand.Release || (upgrade.phase().isOffline() && !isAllowed)) {
-                return Optional.of(busy(upgrade));
-            }
-            var target = command instanceof ClusterCommand.Restart(var id)
-                    ? Optional.of(id)
-                    : command instanceof ClusterCommand.Reinit(var id) ? Optional.of(id) : Optional.<InstanceId>empty();
-            return target.filter(upgrade::holds)
-                    .map(id -> new Refusal.NotReady(
-                            state.name(),
-                            "the major upgrade keeps %s stopped; confirm it or roll it back first".formatted(id)));
-        });
     }
 
     private static Refusal busy(MajorUpgrade upgrade) {
@@ -103,9 +77,6 @@ final class MajorUpgradeDecider {
     }
 
     private Decision start(UpgradeRequest.Start request) {
-        if (state.majorUpgrade().isPresent()) {
-            return new Decision.Refused(unfinished(state.majorUpgrade().get()));
-        }
         if (state.isStandby()) {
             return notReady("it is a standby cluster of %s; upgrade the upstream, then build it again"
                     .formatted(state.upstream().orElseThrow()));
@@ -138,22 +109,6 @@ final class MajorUpgradeDecider {
         }
         var operation = ids.next();
         return new Decision.Accepted(Optional.of(operation), List.of(new MajorUpgradeStarted(operation, plan, now)));
-    }
-
-    private Refusal unfinished(MajorUpgrade upgrade) {
-        if (upgrade.phase() == UpgradePhase.UNCONFIRMED) {
-            return new Refusal.NotReady(
-                    state.name(),
-                    "confirm the upgrade to PostgreSQL %s or roll it back first"
-                            .formatted(upgrade.plan().to()));
-        }
-        var waiting = new TreeSet<>(upgrade.held());
-        waiting.addAll(upgrade.orders().keySet());
-        return upgrade.phase() == UpgradePhase.CLOSING
-                ? new Refusal.NotReady(
-                        state.name(),
-                        "the cleanup of the last major upgrade has not finished on " + UpgradeMove.names(waiting))
-                : busy(upgrade);
     }
 
     /** A running server reports server_version_num, a stopped one its major version. */
@@ -212,6 +167,7 @@ final class MajorUpgradeDecider {
     private Optional<Decision> cancel() {
         return state.majorUpgrade()
                 .flatMap(upgrade -> MajorUpgradeProgress.cancel(state, seen, now, ids)
+                        .or(() -> new OfflineUpgrade(state, seen, now, ids).admitDiffering())
                         .map(events -> new Decision.Accepted(Optional.of(upgrade.operation()), events)));
     }
 
@@ -224,13 +180,28 @@ final class MajorUpgradeDecider {
                         "%s has no major upgrade that waits for confirmation".formatted(state.name()))));
     }
 
+    /** With a member lost, the steps after the start may wait for the fallback's acknowledgements, so it is let in ahead of their end. */
     private Decision confirm(MajorUpgrade upgrade) {
-        if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
+        var context = new DecisionContext(state, seen, now, ids);
+        var fallback =
+                upgrade
+                        .plan()
+                        .fallback()
+                        .filter(id -> upgrade.holds(id) && UpgradeRollback.isUntouched(upgrade, id))
+                        .stream()
+                        .toList();
+        var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
+        if (isEarly
+                && (fallback.isEmpty()
+                        || context.members(id -> !seen.node(id).isAttached()).isEmpty())) {
             return new Decision.Refused(busy(upgrade));
         }
-        var operation = ids.next();
-        var fallback = upgrade.plan().fallback().filter(upgrade::holds).stream().toList();
-        var event = new UpgradeMove(state, UpgradePhase.CONFIRMING)
+        if (!fallback.isEmpty() && !context.primaryServes()) {
+            return notReady("no primary runs on PostgreSQL %s, so the fallback may have the only data"
+                    .formatted(upgrade.plan().to()));
+        }
+        var operation = isEarly ? upgrade.operation() : ids.next();
+        var event = new UpgradeMove(state, isEarly ? upgrade.phase() : UpgradePhase.CONFIRMING)
                 .as(operation)
                 .order(fallback, UpgradeStep.LINK)
                 .at(now, "confirmed" + (fallback.isEmpty() ? "" : "; upgrading the fallback " + fallback.getFirst()));
@@ -238,58 +209,8 @@ final class MajorUpgradeDecider {
     }
 
     private Decision rollBack(MajorUpgrade upgrade) {
-        var fallback = upgrade.plan()
-                .fallback()
-                .filter(upgrade::holds)
-                .filter(id -> state.instance(id).flatMap(InstanceState::task).isEmpty());
-        if (fallback.isEmpty()) {
-            return notReady("its upgrade has no fallback; only a backup has the data of PostgreSQL "
-                    + upgrade.plan().from());
-        }
-        if (seen.key() instanceof LeaderKey.Unknown) {
-            return notReady("etcd is unreachable");
-        }
-        var isIntact = seen.node(fallback.get())
-                .word()
-                .flatMap(report -> report.postgres().system())
-                .equals(Optional.of(upgrade.oldSystem()));
-        if (!isIntact) {
-            return notReady("the agent of the fallback %s is unreachable, or does not have the data of PostgreSQL %s"
-                    .formatted(fallback.get(), upgrade.plan().from()));
-        }
-        var operation = ids.next();
-        var events = new ArrayList<ClusterEvent>();
-        if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
-            events.add(new MajorUpgradeEnded(upgrade.operation(), false, "superseded by a rollback", now));
-        }
-        events.add(new UpgradeMove(state, UpgradePhase.ROLLING_BACK)
-                .as(operation)
-                .inNextEpoch(seen)
-                .withoutOrders()
-                .hold(state.instances().keySet())
-                .at(
-                        now,
-                        "rolling back to %s, which lacks all writes since the upgrade: stopping all members"
-                                .formatted(fallback.get())));
-        state.change()
-                .or(() -> state.leader().flatMap(Leadership::unfinished))
-                .flatMap(this::superseded)
-                .ifPresent(events::addFirst);
-        return new Decision.Accepted(Optional.of(operation), events);
-    }
-
-    /** If the new version does not start, one failover follows another, so a rollback cannot wait for their end. */
-    private Optional<ClusterEvent> superseded(LeadershipChange change) {
-        var why = "superseded by a rollback";
-        return switch (change) {
-            case LeadershipChange.Failover c ->
-                Optional.of(new FailoverAbandoned(c.operation(), c.epoch(), c.to(), why, now));
-            case LeadershipChange.Revocation c ->
-                Optional.of(new RevocationAbandoned(c.operation(), c.epoch(), why, now));
-            case LeadershipChange.Switchover c ->
-                Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why, now));
-            case LeadershipChange.Bootstrap _ -> Optional.empty();
-        };
+        var rollback = new UpgradeRollback(new DecisionContext(state, seen, now, ids), upgrade);
+        return rollback.obstacle().map(this::notReady).orElseGet(() -> CommandAdmission.accepted(rollback.start()));
     }
 
     private Decision notReady(String why) {

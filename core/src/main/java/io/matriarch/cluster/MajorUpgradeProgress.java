@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -70,8 +71,8 @@ final class MajorUpgradeProgress {
         if (phase == UpgradePhase.CHECKING || phase == UpgradePhase.REHEARSING) {
             return Optional.of(new MajorUpgradeProgress(state, seen, now, ids).refuse(why));
         }
-        if (phase == UpgradePhase.ABORTING) {
-            return new OfflineUpgrade(state, seen, now, ids).admitDiffering();
+        if (phase == UpgradePhase.STOPPING) {
+            return Optional.of(new OfflineUpgrade(state, seen, now, ids).giveUp(why));
         }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
                 ? Optional.of(new OfflineUpgrade(state, seen, now, ids).abort(why))
@@ -88,8 +89,11 @@ final class MajorUpgradeProgress {
             case LINKING -> offline.linking();
             case STARTING -> offline.starting();
             case ABORTING -> offline.aborting();
-            case ROLLING_BACK -> offline.rollingBack();
-            case RESTARTING -> offline.restarting();
+            case ROLLING_BACK -> new UpgradeRollback(context(), upgrade).stopping();
+            case RESTARTING ->
+                UpgradeRollback.wasStarted(upgrade)
+                        ? new UpgradeRollback(context(), upgrade).restarting()
+                        : offline.restarting();
             case ANALYZING -> orRejoin(() -> onLeader(UpgradeStep.ANALYZE, this::updateExtensions));
             case EXTENSIONS -> orRejoin(() -> onLeader(UpgradeStep.EXTENSIONS, this::backUp));
             case BACKUP -> orRejoin(this::afterBackup);
@@ -232,6 +236,10 @@ final class MajorUpgradeProgress {
                         plan.to(),
                         upgrade.failure().map(why -> ", but " + why).orElse(""));
         var succeeded = upgrade.failure().isEmpty();
+        var fallback = plan.fallback().filter(id -> upgrade.holds(id) && UpgradeRollback.isUntouched(upgrade, id));
+        if (fallback.isEmpty() && plan.fallback().flatMap(state::instance).isPresent() && succeeded) {
+            return List.of(move(UpgradePhase.CONFIRMING).at(now, "waiting for the former fallback to stream"));
+        }
         if (plan.fallback().isEmpty() && succeeded) {
             return close(true, summary + inventoryAdvice(plan.to()));
         }
@@ -239,14 +247,15 @@ final class MajorUpgradeProgress {
                 move(UpgradePhase.UNCONFIRMED)
                         .at(
                                 now,
-                                plan.fallback()
-                                        .map(id -> "%s stays stopped on PostgreSQL %s as the fallback"
+                                fallback.map(id -> "%s stays stopped on PostgreSQL %s as the fallback"
                                                 .formatted(id, plan.from()))
                                         .orElse("keeping the old data directories")),
                 new MajorUpgradeEnded(
                         upgrade.operation(),
                         succeeded,
-                        summary + "; run `matriarch upgrade %s` with --confirm or --rollback".formatted(state.name()),
+                        summary
+                                + "; run `matriarch upgrade %s` with --confirm%s"
+                                        .formatted(state.name(), fallback.isPresent() ? " or --rollback" : ""),
                         now));
     }
 
@@ -257,7 +266,8 @@ final class MajorUpgradeProgress {
     private List<ClusterEvent> confirming() {
         var isBack = plan.fallback()
                 .flatMap(state::instance)
-                .map(fallback -> fallback.membership() == Membership.JOINED)
+                .map(fallback -> fallback.membership() == Membership.JOINED
+                        || (context().isLost(fallback.id()) && context().primaryServes()))
                 .orElse(true);
         return isBack
                 ? close(
@@ -278,13 +288,22 @@ final class MajorUpgradeProgress {
 
     /** After a failure that leaves the data directory in an unknown state, the instance stays stopped until it is removed. */
     private Optional<ClusterEvent> rejoin(InstanceId id, StepResult last) {
+        var isUpgraded = !state.system().equals(Optional.of(upgrade.oldSystem()));
         if (last.foundMismatch()
                 || (last.step() == UpgradeStep.LINK && last.failure().isPresent())) {
-            return Optional.of(move(upgrade.phase())
-                    .order(List.of(id), UpgradeStep.DISCARD)
-                    .at(now, id + " will be cloned instead: " + last.failure().orElseThrow()));
+            return replacing(
+                    id,
+                    UpgradeStep.DISCARD,
+                    id + " will be cloned instead: " + last.failure().orElseThrow());
         }
-        if (last.step() == UpgradeStep.VERIFY || last.failure().isPresent()) {
+        if (last.step() == UpgradeStep.UPGRADE && !isUpgraded) {
+            return replacing(
+                    id,
+                    UpgradeStep.SET_ASIDE,
+                    "%s will be cloned, because it may have run PostgreSQL %s".formatted(id, plan.to()));
+        }
+        if ((isUpgraded && UpgradeRollback.isUntouched(upgrade, id))
+                || last.failure().isPresent()) {
             return Optional.empty();
         }
         var move = move(upgrade.phase()).release(List.of(id));
@@ -294,11 +313,22 @@ final class MajorUpgradeProgress {
         return Optional.of(move.at(now, id + " rejoins"));
     }
 
+    /** A member gives up its data directory only while there is a primary to clone. */
+    private Optional<ClusterEvent> replacing(InstanceId id, UpgradeStep step, String why) {
+        return context().primaryServes()
+                ? Optional.of(move(upgrade.phase()).order(List.of(id), step).at(now, why))
+                : Optional.empty();
+    }
+
+    private DecisionContext context() {
+        return new DecisionContext(state, seen, now, ids);
+    }
+
     private UpgradeMove move(UpgradePhase phase) {
         return new UpgradeMove(state, phase);
     }
 
     private boolean hasLasted(Duration time) {
-        return OfflineUpgrade.hasLasted(upgrade, seen, time, now);
+        return context().hasLasted(upgrade.since(), time);
     }
 }

@@ -1,12 +1,13 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -24,9 +25,8 @@ import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -56,7 +56,7 @@ final class OfflineUpgrade {
     private final Observations seen;
     private final Timings timings;
     private final Instant now;
-    private final IdGenerator ids;
+    private final DecisionContext context;
 
     OfflineUpgrade(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
         this.state = state;
@@ -66,7 +66,7 @@ final class OfflineUpgrade {
         this.seen = seen;
         this.timings = Timings.of(state.settings());
         this.now = now;
-        this.ids = ids;
+        this.context = new DecisionContext(state, seen, now, ids);
     }
 
     /** No file has been touched and the standbys run: as after an aborted switchover, the failover policy finds the next primary. */
@@ -88,7 +88,7 @@ final class OfflineUpgrade {
                 : List.of();
     }
 
-    private List<ClusterEvent> giveUp(String why) {
+    List<ClusterEvent> giveUp(String why) {
         return List.of(
                 move(UpgradePhase.CLOSING).release(upgrade.held()).cleaning().at(now, "cleaning up"),
                 new MajorUpgradeEnded(
@@ -206,42 +206,84 @@ final class OfflineUpgrade {
         return upgrade.result(id, step).flatMap(StepResult::failure).orElse("its agent has not answered");
     }
 
-    private List<ClusterEvent> withStandbys(MajorUpgradeAdvanced start, StandbySet standbys) {
+    List<ClusterEvent> withStandbys(MajorUpgradeAdvanced start, StandbySet standbys) {
         return state.isQuorum() && !standbys.equals(state.standbys())
                 ? List.of(start, new StandbySetChosen(start.epoch(), standbys, "major upgrade", now))
                 : List.of(start);
     }
 
+    /** Also after a rollback was cancelled. */
     List<ClusterEvent> starting() {
-        return whenStarted(UpgradePhase.ANALYZING, plan.to(), UpgradeStep.LINK)
-                .map(move -> List.<ClusterEvent>of(move.order(List.of(primary), UpgradeStep.ANALYZE)
+        var leader = leader().instance();
+        if (!UpgradeRollback.wasStarted(upgrade) && mayBeReplaced()) {
+            return replaceLeader(
+                    standbys(),
+                    "%s became unreachable before it had acknowledged a commit on PostgreSQL %s"
+                            .formatted(leader, plan.to()));
+        }
+        return whenStarted(UpgradePhase.ANALYZING, plan.to(), this::mayFollowNewVersion)
+                .map(move -> List.<ClusterEvent>of(move.order(List.of(leader), UpgradeStep.ANALYZE)
                         .at(now, outcomeOfStart(plan.to()) + "; starting the standbys and running ANALYZE")))
                 .orElse(List.of());
     }
 
-    /** Releases the instances that have done {@code step}, once the leader accepts writes or is left to the failover policy. */
-    private Optional<UpgradeMove> whenStarted(UpgradePhase next, int version, UpgradeStep step) {
+    private boolean mayFollowNewVersion(InstanceId id) {
+        return !upgrade.orders().containsKey(id)
+                && !UpgradeRollback.isUntouched(upgrade, id)
+                && !hasResult(
+                        id,
+                        result -> result.step().needsStoppedServer()
+                                && result.failure().isPresent());
+    }
+
+    /** Whether the starting primary needs the acknowledgement of standbys that are all still stopped. */
+    boolean cannotAcknowledge() {
+        return state.isQuorum()
+                && !state.standbys().isEmpty()
+                && upgrade.held().containsAll(state.standbys().standbys());
+    }
+
+    /** A lost primary that goes on renewing its lease is only cut off from the orchestrator. */
+    private boolean mayBeReplaced() {
+        var leader = leader().instance();
+        return cannotAcknowledge()
+                && isGone(leader)
+                && (seen.key() instanceof LeaderKey.Absent
+                        || !context.isUnreachableFor(
+                                leader, timings.lease().ttl().multipliedBy(2)));
+    }
+
+    private List<ClusterEvent> replaceLeader(List<InstanceId> toUndo, String why) {
+        return seen.key() instanceof LeaderKey.Absent
+                ? List.of(move(UpgradePhase.ABORTING)
+                        .inNextEpoch(seen)
+                        .failing(why)
+                        .hold(state.instances().keySet())
+                        .order(toUndo.stream().filter(id -> !hasMismatch(id)).toList(), UpgradeStep.UNDO)
+                        .at(now, "aborting: " + why))
+                : List.of();
+    }
+
+    /** Releases the instances that are {@code ready}, once the leader accepts writes or is left to the failover policy. */
+    private Optional<UpgradeMove> whenStarted(UpgradePhase next, int version, Predicate<InstanceId> ready) {
         var timeline = startedOn();
         if (timeline.isEmpty() && !isGone(leader().instance()) && !hasLasted(START_TIMEOUT)) {
             return Optional.empty();
         }
-        var move = move(next)
-                .release(upgrade.held().stream()
-                        .filter(id -> upgrade.hasDone(id, step))
-                        .toList());
+        var move = move(next).release(upgrade.held().stream().filter(ready).toList());
         return Optional.of(timeline.map(
                         own -> move.ledBy(leader().instance(), state.system().orElseThrow(), version, own))
                 .orElseGet(() -> move.failing(outcomeOfStart(version))));
     }
 
-    private Optional<Timeline> startedOn() {
+    Optional<Timeline> startedOn() {
         return seen.node(leader().instance())
                 .word()
                 .filter(report -> report.servesWrites() && report.heldEpoch().equals(Optional.of(state.epoch())))
                 .flatMap(report -> report.postgres().timeline());
     }
 
-    private String outcomeOfStart(int version) {
+    String outcomeOfStart(int version) {
         var leader = leader().instance();
         if (startedOn().isPresent()) {
             return "%s is primary on PostgreSQL %s".formatted(leader, version);
@@ -293,7 +335,7 @@ final class OfflineUpgrade {
      * only if it has all its WAL.
      */
     List<ClusterEvent> aborting() {
-        if (upgrade.hasDone(primary, UpgradeStep.UNDO)) {
+        if (upgrade.hasDone(primary, UpgradeStep.UNDO) && !isGone(primary)) {
             return restart(restartOn(primary, leader().timeline()), primary);
         }
         if (upgrade.orders().containsKey(primary) && !isGone(primary)) {
@@ -308,9 +350,85 @@ final class OfflineUpgrade {
                         .isPresent())
                 .findFirst()
                 .map(id -> restart(restartOn(id, unusedTimeline()), id))
-                .orElseGet(() -> hasMismatch(primary) && standbys().stream().allMatch(this::cannotTakeOver)
+                .orElseGet(() -> hasMismatch(primary)
+                                && !isGone(primary)
+                                && standbys().stream().allMatch(this::cannotTakeOver)
                         ? restart(restartOn(primary, leader().timeline()), primary)
-                        : List.of());
+                        : undoAgain());
+    }
+
+    /** The cause of a failure, such as a full disk, may have been removed. An agent repeats a step in a later epoch. */
+    private List<ClusterEvent> undoAgain() {
+        var failed = context.members(id -> !hasMismatch(id)
+                && upgrade.result(id, UpgradeStep.UNDO)
+                        .flatMap(StepResult::failure)
+                        .isPresent());
+        return failed.isEmpty() || !hasLasted(START_TIMEOUT)
+                ? List.of()
+                : List.of(move(UpgradePhase.ABORTING)
+                        .inNextEpoch(seen)
+                        .order(failed, UpgradeStep.UNDO)
+                        .at(now, "repeating the undo on " + UpgradeMove.names(failed)));
+    }
+
+    /** Ends an abort in which no member that answers is known to have all commits on the old version. */
+    Optional<Ending> forceAbort() {
+        if (!upgrade.orders().keySet().stream().allMatch(this::isGone)
+                || (upgrade.hasDone(primary, UpgradeStep.UNDO) && !isGone(primary))) {
+            return Optional.empty();
+        }
+        return onUpgradedPrimary()
+                .or(this::onBestStandby)
+                .or(() -> admitDiffering()
+                        .map(events -> Ending.through(
+                                upgrade.operation(),
+                                events,
+                                "whatever differs between the files of %s and those of %s"
+                                        .formatted(primary, UpgradeMove.names(differing())))));
+    }
+
+    private Optional<Ending> onUpgradedPrimary() {
+        return stopped(primary)
+                .filter(_ -> upgrade.hasDone(primary, UpgradeStep.UPGRADE))
+                .map(_ -> {
+                    var set = LostHosts.synchronousAmong(state, primary, context.members(id -> !isGone(id)));
+                    var start = move(UpgradePhase.STARTING)
+                            .inNextEpoch(seen)
+                            .order(standbys(), UpgradeStep.LINK)
+                            .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
+                            .at(
+                                    now,
+                                    "starting %s on PostgreSQL %s: %s"
+                                            .formatted(primary, plan.to(), LostHosts.word(context)));
+                    return Ending.through(
+                            upgrade.operation(),
+                            withStandbys(start, set),
+                            "the way back to PostgreSQL " + plan.from() + LostHosts.warning(context, set));
+                });
+    }
+
+    private Optional<Ending> onBestStandby() {
+        return standbys().stream()
+                .filter(id -> upgrade.hasDone(id, UpgradeStep.UNDO))
+                .flatMap(id -> stopped(id).flatMap(PostgresReport::position).map(end -> Map.entry(id, end)).stream())
+                .max(Map.Entry.comparingByValue())
+                .map(best -> {
+                    var id = best.getKey();
+                    var lacks = upgrade.endOfWal().orElseThrow().bytesAheadOf(best.getValue());
+                    var loss = "the last %s bytes of WAL before the upgrade, which %s has not received"
+                            .formatted(lacks, id);
+                    var set = LostHosts.synchronousAmong(state, id, context.members(other -> !isGone(other)));
+                    var move = restartOn(id, unusedTimeline());
+                    var start = (lacks > 0 ? move.endingAt(best.getValue()).failing(loss) : move)
+                            .at(
+                                    now,
+                                    "starting %s as primary on PostgreSQL %s: %s"
+                                            .formatted(id, plan.from(), LostHosts.word(context)));
+                    return Ending.through(
+                            upgrade.operation(),
+                            withStandbys(start, set),
+                            (lacks > 0 ? loss : "no commit") + LostHosts.warning(context, set));
+                });
     }
 
     /** The promotion of a standby with other data would have the primary rewound to it, so only an operator can ask for that. */
@@ -318,7 +436,7 @@ final class OfflineUpgrade {
         var isPrimaryOut =
                 isGone(primary) || hasResult(primary, result -> result.failure().isPresent());
         return Optional.of(differing())
-                .filter(differing -> isPrimaryOut && !differing.isEmpty())
+                .filter(differing -> upgrade.phase() == UpgradePhase.ABORTING && isPrimaryOut && !differing.isEmpty())
                 .map(differing -> List.of(move(UpgradePhase.ABORTING)
                         .order(differing, UpgradeStep.UNDO)
                         .at(now, "an operator allows the promotion of " + UpgradeMove.names(differing))));
@@ -346,31 +464,6 @@ final class OfflineUpgrade {
                         .isPresent();
     }
 
-    /**
-     * A primary that cannot be reached has no authority left once all others have stopped, so that none acknowledges its commits, and its
-     * lease has expired.
-     */
-    List<ClusterEvent> rollingBack() {
-        var leader = leader().instance();
-        var running = state.instances().keySet().stream()
-                .filter(id -> stopped(id).isEmpty())
-                .toList();
-        var isFenced = running.contains(leader)
-                ? running.size() == 1
-                        && isGone(leader)
-                        && seen.key() instanceof LeaderKey.Absent
-                        && hasLasted(timings.demotion().plus(timings.lease().ttl()))
-                : running.stream().allMatch(this::isGone);
-        var fallback = plan.fallback().orElseThrow();
-        if (!isFenced || running.contains(fallback)) {
-            return List.of();
-        }
-        var others = state.instances().keySet().stream()
-                .filter(id -> !id.equals(fallback))
-                .toList();
-        return restart(restartOn(fallback, unusedTimeline()).order(others, UpgradeStep.SET_ASIDE), fallback);
-    }
-
     private UpgradeMove restartOn(InstanceId id, Timeline timeline) {
         // A member that still has a mismatch as its result afterwards is cloned.
         var keeping = upgrade.failure().filter(why -> why.endsWith(CLONING)).isPresent()
@@ -382,43 +475,31 @@ final class OfflineUpgrade {
                 .ledBy(id, upgrade.oldSystem(), plan.from(), timeline);
     }
 
-    private List<ClusterEvent> restart(UpgradeMove move, InstanceId id) {
-        var all = state.instances().values().stream()
-                .filter(instance ->
-                        instance.spec().mayAcknowledge() && !instance.id().equals(id))
-                .map(InstanceState::id)
-                .filter(other -> Relays.of(state, other).isEmpty())
-                .toList();
+    List<ClusterEvent> restart(UpgradeMove move, InstanceId id) {
+        var all = LostHosts.synchronousAmong(state, id, context.members(_ -> true));
         var keepsStandbys = state.isLedBy(id) || state.standbys().isEmpty() || all.isEmpty();
         return withStandbys(
                 move.at(now, "starting %s as primary on PostgreSQL %s".formatted(id, plan.from())),
-                keepsStandbys ? state.standbysUnder(id) : StandbySet.of(all));
+                keepsStandbys ? state.standbysUnder(id) : all);
     }
 
     /** The numbers of the old system stay spent after the upgrade. */
-    private Timeline unusedTimeline() {
+    Timeline unusedTimeline() {
         return new Timeline(state.spentTimeline().orElse(leader().timeline()).value() + 1);
     }
 
     List<ClusterEvent> restarting() {
-        var isRollback = !upgrade.operation().equals(upgrade.id());
-        return whenStarted(UpgradePhase.CLOSING, plan.from(), isRollback ? UpgradeStep.SET_ASIDE : UpgradeStep.UNDO)
-                .map(move -> {
-                    var outcome = outcomeOfStart(plan.from());
-                    var events =
-                            new ArrayList<ClusterEvent>(List.of(move.cleaning().at(now, outcome)));
-                    var succeeded = isRollback && startedOn().isPresent();
-                    if (succeeded) {
-                        MajorUpgradeProgress.fullBackup(state, ids, now).ifPresent(events::add);
-                    }
-                    var summary = isRollback
-                            ? "rolled back: %s, and the other members are cloned from it%s"
-                                    .formatted(outcome, MajorUpgradeProgress.inventoryAdvice(plan.from()))
-                            : "the upgrade was aborted, and %s: %s"
-                                    .formatted(outcome, upgrade.failure().orElse("") + damageWarning());
-                    events.add(new MajorUpgradeEnded(upgrade.operation(), succeeded, summary, now));
-                    return List.copyOf(events);
-                })
+        if (mayBeReplaced()) {
+            return replaceLeader(
+                    List.of(), leader().instance() + " became unreachable before it had acknowledged a commit");
+        }
+        var outcome = outcomeOfStart(plan.from());
+        var summary = "the upgrade was aborted, and %s: %s"
+                .formatted(outcome, upgrade.failure().orElse("") + damageWarning());
+        return whenStarted(UpgradePhase.CLOSING, plan.from(), id -> upgrade.hasDone(id, UpgradeStep.UNDO))
+                .map(move -> List.<ClusterEvent>of(
+                        move.cleaning().at(now, outcome),
+                        new MajorUpgradeEnded(upgrade.operation(), false, summary, now)))
                 .orElse(List.of());
     }
 
@@ -446,7 +527,7 @@ final class OfflineUpgrade {
     }
 
     /** Its server, if its agent has stored the current epoch and says that it is stopped. */
-    private Optional<PostgresReport> stopped(InstanceId id) {
+    Optional<PostgresReport> stopped(InstanceId id) {
         return seen.node(id)
                 .word()
                 .filter(report -> report.accepted().equals(state.epoch()))
@@ -454,13 +535,8 @@ final class OfflineUpgrade {
                 .filter(PostgresReport::isStopped);
     }
 
-    /** An orchestrator that has just started gives its connections longer. */
     private boolean isGone(InstanceId id) {
-        var node = seen.node(id);
-        var patience = node.report().isPresent()
-                ? timings.lease().ttl()
-                : timings.lease().ttl().multipliedBy(3);
-        return !node.isAttached() && !now.isBefore(node.contact().since().plus(patience));
+        return context.isLost(id);
     }
 
     private UpgradeMove move(UpgradePhase phase) {
@@ -468,12 +544,6 @@ final class OfflineUpgrade {
     }
 
     private boolean hasLasted(Duration time) {
-        return hasLasted(upgrade, seen, time, now);
-    }
-
-    /** Of the phase; the time without an orchestrator does not count. */
-    static boolean hasLasted(MajorUpgrade upgrade, Observations seen, Duration time, Instant now) {
-        return !now.isBefore(
-                Collections.max(List.of(upgrade.since(), seen.startedAt())).plus(time));
+        return context.hasLasted(upgrade.since(), time);
     }
 }

@@ -7,7 +7,6 @@ import io.matriarch.protocol.event.ClusterPaused;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Decides {@code pause}, and refuses what agents would not carry out while their hands are off. */
 final class Pausing {
@@ -20,26 +19,15 @@ final class Pausing {
             return new Decision.Refused(
                     new Refusal.NothingToDo("cluster %s is already paused".formatted(state.name())));
         }
-        return handsOff.flatMap(_ -> underWay(state))
+        return handsOff.flatMap(_ -> withoutLeader(state))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> new Decision.Accepted(Optional.empty(), List.of(new ClusterPaused(now, handsOff))));
     }
 
-    /** An operation would be left half done. */
-    static Optional<Refusal> underWay(ClusterState state) {
-        var tasks = state.instances().values().stream()
-                .flatMap(instance -> instance.task().stream()
-                        .map(task -> new Refusal.Busy(
-                                "%s of %s".formatted(task.kind().word(), instance.id()), task.operation())));
-        var change = state.change().stream()
-                .map(one -> new Refusal.Busy("a leader change to " + one.subject(), one.operation()));
-        var rollout = state.rollout().stream().map(one -> new Refusal.Busy("a " + one.words(), one.operation()));
-        return Stream.of(change, rollout, tasks)
-                .<Refusal>flatMap(busy -> busy)
-                .findFirst()
-                .or(() -> RotationProgress.busy(state))
-                .or(() -> Optional.<Refusal>of(new Refusal.NotReady(state.name(), "it has no leader yet"))
-                        .filter(_ -> state.leader().isEmpty()));
+    static Optional<Refusal> withoutLeader(ClusterState state) {
+        return state.leader().isEmpty()
+                ? Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"))
+                : Optional.empty();
     }
 
     static Decision guarded(ClusterState state, ClusterCommand command, Decision decision) {
@@ -49,6 +37,8 @@ final class Pausing {
                         && !state.isOutdated()
                         && !(command instanceof ClusterCommand.Resume
                                 || command instanceof ClusterCommand.CancelSchedule
+                                || command instanceof ClusterCommand.Abort
+                                || command instanceof ClusterCommand.Release
                                 || command instanceof ClusterCommand.Unsupported)
                 ? new Decision.Refused(
                         new Refusal.NotReady(state.name(), "it is paused with --hands-off; resume it first"))

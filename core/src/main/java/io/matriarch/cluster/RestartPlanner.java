@@ -42,7 +42,7 @@ final class RestartPlanner {
     /** Accepted without events if no instance needs a restart. */
     static Decision start(ClusterState state, RestartScope scope, Observations seen, Instant now, IdGenerator ids) {
         var planner = new RestartPlanner(state, seen, scope);
-        var refusal = Pausing.underWay(state).or(planner::notReady);
+        var refusal = Pausing.withoutLeader(state).or(planner::notReady);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }

@@ -40,7 +40,7 @@ final class RestoreProgress {
     }
 
     /** Timelines are told apart by their numbers alone, and the new leader's may have the number that the restored data have. */
-    private static Optional<String> overtaken(ClusterState state, InstanceTask task) {
+    static Optional<String> overtaken(ClusterState state, InstanceTask task) {
         return state.leader()
                 .filter(leader -> leader.since().isAfter(task.startedAt()))
                 .map(leader ->

@@ -61,12 +61,6 @@ final class RotationProgress {
                 Optional.of(operation), List.of(new PasswordRotationStarted(operation, roles, note, now)));
     }
 
-    static Optional<Refusal> busy(ClusterState state) {
-        return state.rotation()
-                .flatMap(PasswordRotation::running)
-                .map(operation -> new Refusal.Busy("a password rotation", operation));
-    }
-
     private static Optional<Refusal> refusal(ClusterState state, Observations seen) {
         if (state.isStandby()) {
             return Optional.of(new Refusal.NotReady(
@@ -79,14 +73,11 @@ final class RotationProgress {
                         .flatMap(leader -> seen.node(leader.instance()).word())
                         .filter(AgentReport::servesWrites)
                         .isPresent();
-        return busy(state)
-                .or(
-                        () -> writable
-                                ? Optional.empty()
-                                : Optional.of(
-                                        new Refusal.NotReady(
-                                                state.name(),
-                                                "it has no healthy primary, or the primary's agent is unreachable or not upgraded yet")));
+        return writable
+                ? Optional.empty()
+                : Optional.of(new Refusal.NotReady(
+                        state.name(),
+                        "it has no healthy primary, or the primary's agent is unreachable or not upgraded yet"));
     }
 
     /** Neither PgBouncer nor the exporter can try a second password. */

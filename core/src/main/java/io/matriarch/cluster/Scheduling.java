@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -111,7 +112,7 @@ final class Scheduling {
     private static List<ClusterEvent> whenDue(
             ClusterState state, Schedule schedule, Observations seen, Instant now, IdGenerator ids) {
         var decision = paused(state)
-                .or(() -> unsettled(state, seen))
+                .or(() -> unsettled(state, seen, now))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> OwnAccord.decide(
                         state,
@@ -141,11 +142,11 @@ final class Scheduling {
     }
 
     /** Operations that are due together run one after the other, so that they never stop two servers at once. */
-    private static Optional<Refusal> unsettled(ClusterState state, Observations seen) {
+    private static Optional<Refusal> unsettled(ClusterState state, Observations seen, Instant now) {
         if (state.suspicion().isPresent()) {
             return Optional.of(new Refusal.NotReady(state.name(), "its primary is unhealthy"));
         }
-        return Pausing.underWay(state)
+        return CommandAdmission.whenDue(DecisionContext.preview(state, seen, now))
                 .or(() -> state.instances().values().stream()
                         .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
                         .filter(instance -> !Streaming.isInPlace(state, seen, instance))

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
@@ -34,6 +35,22 @@ final class TaskProgress {
                         instance.task().get().kind() == TaskKind.RESTORE
                                 ? RestoreProgress.events(state, seen, instance, now)
                                 : progress(instance, instance.task().get(), seen.node(instance.id()), now));
+            }
+        }
+        return events;
+    }
+
+    /** The ends of tasks whose outcome is no longer waited for. Asked on every report, so it allocates little without a task. */
+    static List<ClusterEvent> expired(ClusterState state, Observations seen, Instant now) {
+        var events = new ArrayList<ClusterEvent>();
+        for (var instance : state.instances().values()) {
+            if (instance.task().isPresent()) {
+                new TaskOperation(
+                                DecisionContext.preview(state, seen, now),
+                                instance.id(),
+                                instance.task().get())
+                        .expiry()
+                        .ifPresent(events::add);
             }
         }
         return events;

@@ -81,6 +81,21 @@ public final class FailoverDecision {
                 state, seen, started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty()));
     }
 
+    /** An operator states that the primary is off. The best of {@code ranking} is promoted, and nothing bounds what it lacks. */
+    public FailoverStarted unfenced(
+            OperationId operation, CandidateRanking ranking, StandbySet standbys, String reason) {
+        var best = ranking.best().orElseThrow();
+        var choice = new Assessment.Promote(
+                best.instance(),
+                reason,
+                List.of(LeaderEvidence.leaderKey(seen, now), new Evidence.OrderedByOperator(true, now)),
+                ranking.choosing(best.instance()),
+                Optional.of(standbys).filter(_ -> state.isQuorum()),
+                Optional.empty());
+        return started(newEpoch(operation).after(state.suspicion()), choice, Optional.empty())
+                .losing(new PossibleLoss(best.lagBytes().orElse(0L), Optional.empty()));
+    }
+
     /** An operator accepts that the leader continues with its WAL up to {@code readable}. */
     public FailoverStarted forcedOnDamagedLeader(
             OperationId operation, Leadership leader, Lsn readable, List<Evidence> evidence) {

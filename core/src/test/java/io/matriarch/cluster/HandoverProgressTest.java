@@ -85,11 +85,11 @@ class HandoverProgressTest {
 
     @Test
     void aLaterFailureIsRecordedOnceAndTheStepIsRepeated() {
-        adopt(DONE, DONE, FOUND, new Outcome.Failed("disk full"));
+        adopt(DONE, DONE, FOUND, DONE, DONE, DONE, DONE, DONE, DONE, new Outcome.Failed("disk full"));
         scene.after(HandoverProgress.QUIET);
 
         assertThat(progress().finished(new Outcome.Failed("disk full"))).isEmpty();
-        assertThat(step()).isEqualTo(HandoverStep.PREPARE);
+        assertThat(step()).isEqualTo(HandoverStep.DROP_SLOTS);
         assertThat(progress().next()).isEqualTo(new Next.Perform());
     }
 
@@ -107,7 +107,7 @@ class HandoverProgressTest {
     @Test
     void aLongWaitIsRecordedWithItsReason() {
         adopt(DONE, DONE, FOUND, DONE);
-        scene.hostVanishes(1);
+        scene.agentVanishes(1);
         assertThat(progress().next()).isEqualTo(new Next.Persist(List.of()));
 
         scene.after(HandoverProgress.QUIET);

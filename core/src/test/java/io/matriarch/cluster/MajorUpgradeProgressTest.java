@@ -225,24 +225,26 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
-    void aFallbackCanBeAnOlderCopyOnlyOnceItHasBeenPromoted() {
-        var agents = started(false).run().ask(new UpgradeRequest.Rollback());
+    void theSuccessorOfAnAbortCanBeAnOlderCopyOnlyOnceItHasBeenPromoted() {
+        var agents = started(false);
+        agents.failing.add("UPGRADE 1");
+        agents.mismatching.add("UNDO 1");
         var scene = agents.runUntil(() -> agents.phase().equals(Optional.of(UpgradePhase.RESTARTING))).scene;
 
         scene.paused()
                 .after(OfflineUpgrade.START_TIMEOUT)
-                .stopped(3, "0/3000000")
+                .stopped(2, "0/3000000")
                 .react();
 
         assertThat(agents.phase()).contains(UpgradePhase.CLOSING);
-        assertThat(UpgradeOrders.outstanding(scene.state())).doesNotContainKey(instance(3));
-        assertThat(((Assignment.Lead) Assignments.of(scene.state(), instance(3)).orElseThrow()).history())
+        assertThat(UpgradeOrders.outstanding(scene.state())).doesNotContainKey(instance(2));
+        assertThat(((Assignment.Lead) Assignments.of(scene.state(), instance(2)).orElseThrow()).history())
                 .isEmpty();
 
-        scene.leaderKeyHeldBy(3).primaryAt(3, "0/3000000").react();
+        scene.leaderKeyHeldBy(2).primaryAt(2, "0/3000000").react();
 
         assertThat(agents.run().phase()).isEmpty();
-        assertThat(((Assignment.Lead) Assignments.of(scene.state(), instance(3)).orElseThrow()).history())
+        assertThat(((Assignment.Lead) Assignments.of(scene.state(), instance(2)).orElseThrow()).history())
                 .isPresent();
     }
 

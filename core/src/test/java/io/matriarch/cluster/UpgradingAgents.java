@@ -98,6 +98,7 @@ final class UpgradingAgents {
     void bringBack() {
         gone.forEach(scene::attached);
         gone.clear();
+        round();
     }
 
     void replaceOrchestrator() {

@@ -334,7 +334,10 @@ public final class ClusterActor
         }
         var decision = ClusterDecider.decide(state, execute.command(), seen, now, surroundings.ids());
         if (execute.command().dryRun()) {
-            return Effect().reply(execute.replyTo(), CommandAnswer.preview(lastSequenceNumber(context), decision));
+            return Effect()
+                    .reply(
+                            execute.replyTo(),
+                            CommitWarning.added(state, CommandAnswer.preview(lastSequenceNumber(context), decision)));
         }
         return switch (decision) {
             case Decision.Accepted accepted -> onAccepted(state, execute, accepted);
@@ -370,7 +373,7 @@ public final class ClusterActor
                 .persist(attributions.attach(accepted.events(), execute.by()))
                 .thenRun((ClusterState next) -> {
                     onPersisted(accepted.events());
-                    acknowledge(execute, answer(accepted.operation(), accepted.events()));
+                    acknowledge(execute, CommitWarning.on(state, answer(accepted.operation(), accepted.events())));
                 })
                 .thenNoReply();
     }
@@ -467,7 +470,7 @@ public final class ClusterActor
         }
         var now = clock.instant();
         var reaction = handovers
-                .react(state, seen, now)
+                .react(state, seen, now, surroundings.ids())
                 .orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));

@@ -232,6 +232,13 @@ final class Crew {
         if (fencing.contains(id)) {
             return;
         }
+        Optional.ofNullable(works.get(id))
+                .filter(sent -> Directives.hasEnded(state, instance, sent))
+                .ifPresent(sent -> {
+                    works.remove(id);
+                    Directives.cancellation(state, seen.node(id), sent)
+                            .ifPresent(cancel -> tell(id, new NodeSupervisor.Relay(cancel)));
+                });
         Directives.work(state, seen, instance)
                 .filter(work -> !Objects.equals(work, works.put(id, work)))
                 .ifPresent(work -> tell(

@@ -2,10 +2,12 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.HandoverProgress.Next;
 import io.matriarch.cluster.HandoverProgress.Outcome;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.IdGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +24,9 @@ final class HandoverDriver {
 
         /** A command may have replaced the handover meanwhile. */
         boolean belongsTo(Handover current) {
-            return of.operation().equals(current.operation()) && of.step() == current.step();
+            return of.operation().equals(current.operation())
+                    && of.step() == current.step()
+                    && of.moved().equals(current.moved());
         }
     }
 
@@ -39,9 +43,15 @@ final class HandoverDriver {
         this.inActor = inActor;
     }
 
-    /** What takes the place of all other reactions; empty without a handover. */
-    Optional<Reaction> react(ClusterState state, Observations seen, Instant now) {
-        return state.handover().map(handover -> new Reaction(events(state, handover, seen, now), new TreeSet<>()));
+    /** What takes the place of all other reactions; empty where they go on. */
+    Optional<Reaction> react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+        return state.handover()
+                .map(handover -> {
+                    var recovery = new HandoverRecovery(new DecisionContext(state, seen, now, ids), handover).events();
+                    return recovery.isEmpty() ? events(state, handover, seen, now) : recovery;
+                })
+                .filter(events -> !events.isEmpty() || HandoverProgress.suspendsFailover(state))
+                .map(events -> new Reaction(events, new TreeSet<>()));
     }
 
     private List<ClusterEvent> events(ClusterState state, Handover handover, Observations seen, Instant now) {
@@ -49,7 +59,9 @@ final class HandoverDriver {
         var outcome = result.filter(last -> last.belongsTo(handover)).map(Result::outcome);
         result = Optional.empty();
         if (outcome.isPresent()) {
-            notBefore = outcome.get() instanceof Outcome.Failed ? now.plus(RETRY_AFTER) : now;
+            notBefore = outcome.get() instanceof Outcome.Failed || outcome.get() instanceof Outcome.Lost
+                    ? now.plus(RETRY_AFTER)
+                    : now;
             return progress.finished(outcome.get());
         }
         if (performing || now.isBefore(notBefore)) {

@@ -13,12 +13,14 @@ import io.matriarch.protocol.agent.TakeoverPlan;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.secret.SystemPasswords;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -28,7 +30,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** What each step of a handover does on the hosts. A step depends only on the state and the hosts, so any orchestrator can repeat it. */
 public final class HandoverSteps implements HandoverWork {
@@ -64,13 +65,27 @@ public final class HandoverSteps implements HandoverWork {
         try {
             return step(state);
         } catch (HandoverFailure failure) {
-            return new Outcome.Failed(String.valueOf(failure.getMessage()));
+            return failed(state, String.valueOf(failure.getMessage()));
         } catch (RuntimeException unexpected) {
             // The end of a thread: the actor would wait for ever.
             return new Outcome.Failed("unexpected: " + unexpected);
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Finds out which members a release may have to do without. */
+    private Outcome failed(ClusterState state, String why) {
+        var handover = state.handover().orElseThrow();
+        if (handover.step() == HandoverStep.UNDO || handover.kind().adopts()) {
+            return new Outcome.Failed(why);
+        }
+        var answering = hosts.succeeding(members(state), "probe");
+        var lost = members(state).stream()
+                .filter(host -> !answering.contains(host))
+                .map(NodeProfile::instance)
+                .toList();
+        return lost.isEmpty() ? new Outcome.Failed(why) : new Outcome.Lost(lost, why);
     }
 
     private Outcome step(ClusterState state) {
@@ -83,12 +98,14 @@ public final class HandoverSteps implements HandoverWork {
                 return verify(state);
             }
             case PREPARE -> prepare(state);
-            // The primary first, or the standbys would copy its slots again.
-            case DROP_SLOTS -> primaryFirst(state).forEach(host -> hosts.run(host, "drop-former-slots"));
-            case UNDO -> hosts.run(all.getFirst(), "undo-pause");
+            case DROP_SLOTS -> dropFormerSlots(state);
+            case UNDO -> undo(all);
             case STOP_AGENTS -> stopAgents(state, handover.kind());
             case RESTORE_PATRONI -> restorePatroni(state);
-            case START_PATRONI -> primaryFirst(state).forEach(host -> hosts.run(host, "start-patroni"));
+            case START_PATRONI ->
+                primaryFirst(state)
+                        .forEach(host ->
+                                hosts.run(host, hasPrimary(state) ? "start-patroni" : "start-patroni-without-primary"));
             case RESUME_PATRONI -> resumePatroni(state);
             case START_STANDBY_AGENTS, START_PRIMARY_AGENT, MOVE_STANDBY, MANAGE_PRIMARY, SUSPEND ->
                 throw new IllegalStateException(handover.step() + " is the agents' work");
@@ -139,24 +156,39 @@ public final class HandoverSteps implements HandoverWork {
         });
     }
 
+    /** The primary first, or the standbys would copy its slots again. A lost standby is not waited for. */
+    private void dropFormerSlots(ClusterState state) {
+        var answering = hosts.succeeding(standbys(state), "probe");
+        hosts.run(first(state), "drop-former-slots");
+        hosts.each(answering, host -> hosts.run(host, "drop-former-slots"));
+    }
+
+    /** Patroni's pause is in its DCS, so any host can end it. */
+    private void undo(List<NodeProfile> all) {
+        var answering = hosts.succeeding(all, "undo-prepare");
+        hosts.onAny(answering.isEmpty() ? all : answering, "undo-pause");
+    }
+
     /** The standbys first: once they have no agent, nothing can be promoted when the leader key goes. */
     private void stopAgents(ClusterState state, HandoverKind kind) {
         hosts.each(standbys(state), host -> hosts.run(host, "stop-agent"));
-        hosts.run(primary(state), "stop-agent");
+        hosts.run(first(state), "stop-agent");
         ClusterKeys.of(etcd, state.name(), state.settings()).deleteLeaderAndMembers();
         // Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.
         var copies = new ArrayList<>(userSlots(state));
         if (kind == HandoverKind.TO_PATRONI) {
-            copies.removeIf(saved(primary(state)).dynamic().path("slots")::has);
+            copies.removeIf(saved(first(state)).dynamic().path("slots")::has);
         }
-        hosts.each(Hosts.of(state), host -> hosts.run(host, "leave-alone"));
-        hosts.each(standbys(state), host -> hosts.remote().run(host, "drop-slots", copies));
+        hosts.each(members(state), host -> hosts.run(host, "leave-alone"));
+        if (hasPrimary(state)) {
+            hosts.each(standbys(state), host -> hosts.remote().run(host, "drop-slots", copies));
+        }
     }
 
     private void restorePatroni(ClusterState state) {
-        var primary = primary(state);
+        var primary = first(state);
         var userSlots = new ArrayList<>(userSlots(state));
-        userSlots.removeAll(patroniSlots(Hosts.of(state)));
+        userSlots.removeAll(patroniSlots(members(state)));
         var changes = new Changes(
                 state.system().orElseThrow().value(), state.settings().parameters(), userSlots, state.isQuorum());
         hosts.remote().store(primary, "release.json", ProtocolJson.write(changes));
@@ -164,19 +196,19 @@ public final class HandoverSteps implements HandoverWork {
                 new ArrayList<>(List.of(Boolean.toString(state.rotation().isPresent())));
         // Patroni creates them only in its next cycle, and synchronous commits would wait for that.
         arguments.addAll(patroniSlots(standbys(state)));
-        hosts.remote().run(primary, "restore-primary", arguments);
-        hosts.each(Hosts.of(state), host -> hosts.run(host, "restore"));
+        hosts.remote().run(primary, hasPrimary(state) ? "restore-primary" : "reset-patroni", arguments);
+        hosts.each(members(state), host -> hosts.run(host, "restore"));
     }
 
     private void resumePatroni(ClusterState state) {
         var ours = new ArrayList<>(memberSlots(state));
-        ours.removeAll(patroniSlots(Hosts.of(state)));
-        hosts.each(Hosts.of(state), host -> hosts.remote().run(host, "drop-slots", ours));
-        hosts.run(primary(state), "resume-patroni");
+        ours.removeAll(patroniSlots(members(state)));
+        hosts.each(members(state), host -> hosts.remote().run(host, "drop-slots", ours));
+        hosts.run(first(state), "resume-patroni");
     }
 
     private List<String> userSlots(ClusterState state) {
-        return HostSurvey.values(hosts.run(primary(state), "list-slots"), "slot")
+        return HostSurvey.values(hosts.run(first(state), "list-slots"), "slot")
                 .filter(name -> !memberSlots(state).contains(name))
                 .toList();
     }
@@ -202,20 +234,31 @@ public final class HandoverSteps implements HandoverWork {
         return state.handover().orElseThrow().kind() == HandoverKind.FROM_PATRONI;
     }
 
-    private static List<NodeProfile> primaryFirst(ClusterState state) {
-        return Stream.concat(Stream.of(primary(state)), standbys(state).stream())
+    /** All but those that a release has left out. */
+    private static List<NodeProfile> members(ClusterState state) {
+        var handover = state.handover().orElseThrow();
+        return Hosts.of(state).stream()
+                .filter(host -> handover.kind().adopts() || !handover.moved().contains(host.instance()))
                 .toList();
     }
 
-    private static NodeProfile primary(ClusterState state) {
-        return Hosts.of(state).stream()
-                .filter(host -> state.isLedBy(host.instance()))
-                .findFirst()
-                .orElseThrow();
+    private static List<NodeProfile> primaryFirst(ClusterState state) {
+        return members(state).stream()
+                .sorted(Comparator.comparing(host -> !state.isLedBy(host.instance())))
+                .toList();
+    }
+
+    /** The primary, or a standby if that is left out. */
+    private static NodeProfile first(ClusterState state) {
+        return primaryFirst(state).getFirst();
+    }
+
+    private static boolean hasPrimary(ClusterState state) {
+        return state.isLedBy(first(state).instance());
     }
 
     private static List<NodeProfile> standbys(ClusterState state) {
-        return Hosts.of(state).stream()
+        return members(state).stream()
                 .filter(host -> !state.isLedBy(host.instance()))
                 .toList();
     }

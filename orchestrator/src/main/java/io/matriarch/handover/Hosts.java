@@ -36,6 +36,35 @@ record Hosts(HandoverHosts remote, Executor threads) {
         return remote.run(host, action, List.of());
     }
 
+    /** Runs the action everywhere, and returns the hosts on which it has succeeded. */
+    List<NodeProfile> succeeding(List<NodeProfile> hosts, String action) {
+        return map(hosts, host -> {
+                    try {
+                        run(host, action);
+                        return List.of(host);
+                    } catch (HandoverFailure failed) {
+                        return List.<NodeProfile>of();
+                    }
+                })
+                .stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Tries one host after the other. */
+    void onAny(List<NodeProfile> hosts, String action) {
+        var reasons = new ArrayList<String>();
+        for (var host : hosts) {
+            try {
+                run(host, action);
+                return;
+            } catch (HandoverFailure failed) {
+                reasons.addAll(failed.reasons());
+            }
+        }
+        HandoverFailure.throwIfAny(reasons);
+    }
+
     ClusterSurvey survey(List<NodeProfile> hosts) {
         return new ClusterSurvey(
                 map(hosts, host -> HostSurvey.of(host.instance(), host.address(), run(host, "survey"))));

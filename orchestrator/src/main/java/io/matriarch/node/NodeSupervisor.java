@@ -24,7 +24,9 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -78,7 +80,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** Ask the agent what of the inside of its server somebody has changed by hand. */
     public record FindDrift(ActorRef<DriftReport> replyTo) implements Command {}
 
-    /** Say this now and once; dropped while there is no link. */
+    /** Say this now and once; dropped while there is no link, unless it cancels a task. */
     public record Relay(ToAgent message) implements Command {}
 
     /**
@@ -147,6 +149,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private final RandomGenerator random;
     private final Consumer<NodeNews> parent;
     private final SequencedMap<OperationId, Perform> works = new LinkedHashMap<>();
+
+    /** Cancellations that came while there was no link. */
+    private final List<ToAgent.Cancel> cancellations = new ArrayList<>();
 
     /** Who waits for the answer to which question. */
     private final Map<Long, ActorRef<DriftReport>> asking = new TreeMap<>();
@@ -229,6 +234,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case Configure(var changed) -> onConfigure(changed);
             case RequestReport() -> sendWhenAttached(new ToAgent.RequestReport());
             case FindDrift(var replyTo) -> onFindDrift(replyTo);
+            case Relay(ToAgent.Cancel cancel) -> onCancel(cancel);
             case Relay(var message) -> sendWhenAttached(message);
             case Fence() -> onFence();
             case Probed(var silence, var hostAnswers) -> {
@@ -254,6 +260,15 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             }
         }
         return this;
+    }
+
+    private void onCancel(ToAgent.Cancel cancel) {
+        works.remove(cancel.operation());
+        if (state instanceof State.Attached attached) {
+            attached.link().send(cancel);
+        } else {
+            cancellations.add(cancel);
+        }
     }
 
     private void onConfigure(NodeProfile changed) {
@@ -335,6 +350,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         if (!opened.equals(profile)) {
             link.configure(profile);
         }
+        cancellations.forEach(link::send);
+        cancellations.clear();
         assignment.map(ToAgent.Assign::new).ifPresent(link::send);
         works.values().forEach(work -> link.send(toAgent(work)));
         parent.accept(new NodeNews.Attached(instance()));

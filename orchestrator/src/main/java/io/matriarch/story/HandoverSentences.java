@@ -21,6 +21,9 @@ final class HandoverSentences {
     }
 
     static String of(HandoverProgressed e) {
+        if (e.instance().isPresent() && e.problem().isPresent()) {
+            return e.problem().get();
+        }
         var joint = e.step() == HandoverStep.UNDO ? ": " : ": not finished yet, retrying: ";
         return e.step().sentence()
                 + e.instance().map(id -> ": " + id).orElse("")

@@ -234,10 +234,20 @@ stop_patroni() {
     fi
 }
 
-# Drops those of the named slots that are not in use.
+# Drops those of the named slots that are not in use. A standby cannot drop one that PostgreSQL synchronizes, and needs not.
 drop_slots() {
-    echo "select pg_drop_replication_slot(slot_name) from pg_replication_slots
-        where not active and slot_name = any (string_to_array(:'names', ' '))" | sql -v names="$*" >/dev/null
+    echo "select pg_drop_replication_slot(slot_name) from pg_replication_slots slot
+        where not (pg_is_in_recovery() and to_jsonb(slot) @> jsonb_build_object('synced', true))
+        and not active and slot_name = any (string_to_array(:'names', ' '))" | sql -v names="$*" >/dev/null
+}
+
+# On a host that the adoption has gone on without. A server that does not answer must not keep its agent from starting.
+drop_former_slots_late() {
+    if (find_server) 2>/dev/null; then
+        (log_in && drop_slots "$(cat "$adopted/slots")") || true
+    else
+        tr ' ' '\n' <"$adopted/slots" | grep -x '[a-z0-9_]\{1,\}' | while read -r slot; do rm -rf "$data/pg_replslot/$slot"; done
+    fi
 }
 
 # The watchdog process would kill a primary whose agent has gone, so it goes right after the agent.
@@ -270,6 +280,17 @@ restore_file() { # NAME PATH
     mode=$(stat -c %a "$adopted/original/$1")
     replace_file "$2" "$mode" <"$adopted/original/$1" || exit 1
     [ "$2" -ef "$data/$1" ] || rm -f "$data/$1"
+}
+
+# Reverses prepare(), before any agent has started.
+undo_prepare() {
+    [ -d "$adopted/original" ] && [ -e "$adopted/takeover.json" ] || return 0
+    : >"$home/released" || exit 1
+    read_paths
+    restore_file pg_hba.conf "$hba_file"
+    [ ! -e "$adopted/original/start.conf" ] || replace_file "$start_conf" 644 <"$adopted/original/start.conf" || exit 1
+    rm -f "$adopted/takeover.json"
+    (find_server && kill -HUP "$postmaster") 2>/dev/null || true
 }
 
 # Puts the original files back, with today's replication settings: the roles may have changed.
@@ -326,7 +347,11 @@ case $action in
     pause-patroni) find_server && patroni pause ;;
     undo-pause) [ ! -e "$adopted/patroni.json" ] || patroni undo ;;
     check-patroni) patroni check >"$adopted/patroni.running" ;;
+    find-patroni) patroni find >"$adopted/patroni.running" ;;
     stop-patroni) stop_patroni ;;
+    undo-prepare) undo_prepare ;;
+    probe) find_server ;;
+    drop-former-slots-late) drop_former_slots_late ;;
     drop-former-slots) log_in && drop_slots "$(cat "$adopted/slots")" ;;
     drop-slots) log_in && drop_slots "$@" ;;
     list-slots) log_in && echo "select 'slot ' || slot_name from pg_replication_slots where not temporary" | sql ;;
@@ -335,7 +360,9 @@ case $action in
     leave-alone) leave_alone ;;
     restore) restore ;;
     restore-primary) restore_primary "$@" ;;
+    reset-patroni) patroni reset ;;
     start-patroni) start_patroni ;;
+    start-patroni-without-primary) patroni start ;;
     resume-patroni) patroni resume ;;
     *) fail "unknown action $action" ;;
 esac

@@ -303,6 +303,7 @@ ACTIONS: "dict[str, Callable[[], None]]" = {
     ),
     "save": lambda: with_running(save),
     "check": lambda: with_running(check),
+    "find": lambda: with_running(lambda process: print(process["pid"], process["unit"], sep="\n")),
     "pause": lambda: set_pause(True),
     "undo": lambda: set_pause(bool(saved()["dynamic"].get("pause"))),
     "resume": lambda: set_pause(False),

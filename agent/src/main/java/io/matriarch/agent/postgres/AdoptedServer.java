@@ -54,6 +54,17 @@ public final class AdoptedServer implements AutoCloseable {
         }
     }
 
+    public boolean isRunning() {
+        return server.adopt();
+    }
+
+    /** Takes over the files alone, of a server that may be stopped or in any role. */
+    public void takeFiles() throws IOException {
+        server.certify();
+        InheritedConfiguration.of(home).orElseThrow().copyInto(home.data(), files);
+        redirect("", InheritedConfiguration.captured(saved));
+    }
+
     /** The primary lets the members in, and waits for {@code synchronousStandbyNames}. */
     public void takeAsPrimary(String synchronousStandbyNames) throws IOException {
         var values = InheritedConfiguration.captured(saved);

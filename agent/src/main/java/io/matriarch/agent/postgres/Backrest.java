@@ -326,6 +326,15 @@ public final class Backrest implements Backups {
         return restore.make(settings, settings.instance().cluster(), operation, restoration, progress);
     }
 
+    @Override
+    public void discard(OperationId operation) {
+        try {
+            restore.discard(operation);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("cannot delete the data of the cancelled restore {}: {}", operation, e.toString());
+        }
+    }
+
     /**
      * A target of a moment ago lies in a WAL file that is not full yet. A leader has it archived now; where that does not work, or there is
      * none, what was archived before is all there is.

@@ -129,6 +129,16 @@ final class BackrestRestore {
         }
     }
 
+    /** Without a data directory the restored data were about to take its place, so they stay. */
+    void discard(OperationId operation) throws IOException {
+        for (var attempt : ServerFiles.siblings(home.data(), RestoredData.BEING_MADE + operation + "-")) {
+            replacement.delete(attempt);
+        }
+        if (Files.exists(home.data())) {
+            replacement.delete(RestoredData.of(home.data(), operation));
+        }
+    }
+
     /** Whether the WAL ended before the target came. */
     private static boolean isMissed(Outcome outcome) {
         return outcome instanceof Outcome.Failed(var why) && why.contains(MISSED);

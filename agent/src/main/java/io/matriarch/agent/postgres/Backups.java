@@ -27,4 +27,7 @@ public interface Backups {
 
     /** Copies a running primary into the repository; what is too old by then is deleted from it. */
     Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress);
+
+    /** Deletes what that restore has made beside the data directory, if anything. */
+    default void discard(OperationId restore) {}
 }

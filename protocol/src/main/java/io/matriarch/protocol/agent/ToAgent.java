@@ -19,6 +19,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.Configure.class, name = "configure"),
     @JsonSubTypes.Type(value = ToAgent.Assign.class, name = "assign"),
     @JsonSubTypes.Type(value = ToAgent.Perform.class, name = "perform"),
+    @JsonSubTypes.Type(value = ToAgent.Cancel.class, name = "cancel"),
     @JsonSubTypes.Type(value = ToAgent.Consider.class, name = "consider"),
     @JsonSubTypes.Type(value = ToAgent.Confirm.class, name = "confirm"),
     @JsonSubTypes.Type(value = ToAgent.Replied.class, name = "replied"),
@@ -70,6 +71,9 @@ public sealed interface ToAgent {
             this(operation, epoch, work, Optional.empty());
         }
     }
+
+    /** The task has ended in the journal: do not begin it, stop a backup or a restore, and delete what a restore has made. */
+    record Cancel(OperationId operation) implements ToAgent {}
 
     /** A leader asks this, or asks it no more. Who consents says so in its reports. */
     record Consider(Appeal appeal) implements ToAgent {}

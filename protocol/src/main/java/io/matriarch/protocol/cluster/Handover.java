@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * An adoption or a release in progress (docs/adopt.md).
  *
- * @param moved the standbys that were told to stream under Matriarch's names, in that order
+ * @param moved the standbys that were told to stream under Matriarch's names, in that order; in a release, the members that are left out
  * @param problem why the step has not finished, as last recorded
  * @param since when the step began or its problem was last recorded
  */

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  *
  * @param id the operation that started it
  * @param operation that one, or the confirmation or rollback that followed
- * @param since when the phase began
+ * @param since when the phase began or was repeated, or the rehearsal ended
  * @param oldSystem the system identifier before the upgrade
  * @param pooler whose pooler holds the clients while the cluster is offline: the last primary that served them
  * @param held the instances whose PostgreSQL is to be stopped

@@ -53,6 +53,7 @@ final class MajorUpgradeEvolution {
         return change(state, draft -> {
             if (draft.orders.remove(e.instance(), e.result().step())) {
                 draft.results.put(e.instance(), e.result());
+                draft.since = e.result().step() == UpgradeStep.REHEARSE ? e.at() : draft.since;
                 e.result().upgraded().ifPresent(data -> draft.upgraded = Optional.of(data));
             }
         });
@@ -64,13 +65,13 @@ final class MajorUpgradeEvolution {
         }
         var wasOffline = MajorUpgrade.isOffline(state);
         var next = change(state, draft -> {
-                    if (!wasOffline) {
+                    if (!wasOffline || e.phase() == UpgradePhase.ROLLING_BACK) {
                         state.leader().ifPresent(leader -> draft.pooler = leader.instance());
                     }
                     draft.failure = (draft.operation.equals(e.operation()) ? draft.failure : Optional.<String>empty())
                             .or(e::failure);
                     draft.operation = e.operation();
-                    draft.since = draft.phase == e.phase() ? draft.since : e.at();
+                    draft.since = draft.phase == e.phase() && e.epoch().equals(state.epoch()) ? draft.since : e.at();
                     draft.phase = e.phase();
                     draft.held.clear();
                     draft.held.addAll(e.held());

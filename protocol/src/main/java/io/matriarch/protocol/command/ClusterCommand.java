@@ -38,6 +38,7 @@ public sealed interface ClusterCommand {
             case Backup c -> "backup";
             case Restore c -> "restore";
             case Rotate c -> "rotate";
+            case Abort c -> "abort";
         };
     }
 
@@ -138,4 +139,12 @@ public sealed interface ClusterCommand {
 
     /** Replace the generated passwords of the superuser, the replication role and the monitoring role. */
     record Rotate() implements ClusterCommand {}
+
+    /**
+     * End a running operation.
+     *
+     * @param operation its id or its kind; may be absent if only one is running
+     * @param force accepts the loss that the operation states, and says that its unreachable hosts are off
+     */
+    record Abort(Optional<String> operation, boolean force) implements ClusterCommand {}
 }

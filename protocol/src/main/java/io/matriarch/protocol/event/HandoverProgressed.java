@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * An adoption or a release is at {@code step}.
  *
- * @param instance the standby that is moved now
+ * @param instance the standby that is moved now; in a release, a member that is left out from now on
  * @param problem why the step has not finished; for {@link HandoverStep#UNDO}, why the adoption is undone
  */
 public record HandoverProgressed(

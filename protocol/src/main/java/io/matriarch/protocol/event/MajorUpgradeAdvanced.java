@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * @param orders all steps that are outstanding from now on
  * @param summary what happens now, for people
  * @param endOfWal where the WAL of the old version ends, once the primary has stopped
- * @param failure why the upgrade is aborted, or what has gone wrong after it
+ * @param failure why the upgrade is aborted, or what has gone wrong after it; where a primary is about to start, the commits that it lacks
  * @param primary who leads from now on, with which data
  */
 public record MajorUpgradeAdvanced(

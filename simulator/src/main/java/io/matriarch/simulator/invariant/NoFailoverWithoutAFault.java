@@ -122,6 +122,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Pause _,
                     ClusterCommand.CancelSchedule _,
                     ClusterCommand.AbortRestart _,
+                    ClusterCommand.Abort _,
                     ClusterCommand.Unsupported _,
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,

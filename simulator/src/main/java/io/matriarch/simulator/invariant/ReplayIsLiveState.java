@@ -252,6 +252,7 @@ final class ReplayIsLiveState implements Checker {
                     ToAgent.RequestReport _,
                     ToAgent.Replied _,
                     ToAgent.Reload _,
+                    ToAgent.Cancel _,
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
                     ToAgent.Retire _ -> Optional.<String>empty();

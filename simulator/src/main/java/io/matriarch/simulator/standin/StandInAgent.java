@@ -78,6 +78,7 @@ final class StandInAgent {
             case ToAgent.Consider _,
                     ToAgent.Replied _,
                     ToAgent.Reload _,
+                    ToAgent.Cancel _,
                     ToAgent.Confirm _,
                     ToAgent.Upgrade _,
                     ToAgent.Retire _ -> {}

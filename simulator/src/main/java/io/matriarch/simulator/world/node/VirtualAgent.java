@@ -419,7 +419,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                                 patience,
                                 result -> put(new Input.Probed(id, Optional.of(new HostProbe(address, result)))));
             // No cluster of this world declares backups, and an agent asks for none by itself.
-            case Action.LookAtArchive _, Action.Backup _, Action.Restore _ ->
+            case Action.LookAtArchive _, Action.CancelJob _, Action.Backup _, Action.Restore _ ->
                 throw new IllegalStateException("a backup: " + action);
             case Action.Call(var id, var call) -> call(id, call, now.config());
             case Action.Save(var id, var pledge) ->

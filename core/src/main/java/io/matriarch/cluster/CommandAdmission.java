@@ -1,0 +1,84 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Requested;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.InstanceId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Applies the {@link Admission} table to a command, for every operation that runs. */
+final class CommandAdmission {
+
+    private CommandAdmission() {}
+
+    /**
+     * The answer to {@code command}.
+     *
+     * @param targets the instances on which it would start a task
+     * @param admitted decides it if no operation is in the way
+     */
+    static Decision decide(
+            DecisionContext context, ClusterCommand command, List<InstanceId> targets, Supplier<Decision> admitted) {
+        var requested = Requested.of(command);
+        var superseded = new ArrayList<ClusterEvent>();
+        var answer = Optional.<Ending>empty();
+        for (var operation : RunningOperations.in(context)) {
+            var verdict =
+                    Admission.of(requested, operation.stage(), targets.stream().anyMatch(operation::occupies));
+            if (verdict == Admission.SUPERSEDES) {
+                superseded.addAll(operation.supersededBy(command));
+            } else if (verdict == Admission.BY_PHASE) {
+                answer = operation.answer(command);
+                // Outside of those phases it is refused like the commands that would start something.
+                verdict =
+                        answer.isPresent() ? Admission.ALLOWED : Admission.of(Requested.DUE, operation.stage(), false);
+            }
+            var refusal = refusal(context, operation, requested, verdict);
+            if (refusal.isPresent()) {
+                return new Decision.Refused(refusal.get());
+            }
+        }
+        var decision = answer.map(CommandAdmission::accepted).orElseGet(admitted);
+        return decision instanceof Decision.Accepted(var operation, var events)
+                ? new Decision.Accepted(
+                        operation,
+                        Stream.concat(superseded.stream(), events.stream()).toList())
+                : decision;
+    }
+
+    /** Why a scheduled operation has to wait. */
+    static Optional<Refusal> whenDue(DecisionContext context) {
+        return RunningOperations.in(context).stream()
+                .flatMap(
+                        operation -> refusal(
+                                context,
+                                operation,
+                                Requested.DUE,
+                                Admission.of(Requested.DUE, operation.stage(), false))
+                                .stream())
+                .findFirst();
+    }
+
+    private static Optional<Refusal> refusal(
+            DecisionContext context, Operation operation, Requested requested, Admission verdict) {
+        return switch (verdict) {
+            case ALLOWED, SUPERSEDES, BY_PHASE -> Optional.empty();
+            case BUSY -> Optional.of(new Refusal.Busy(operation.title(), operation.id()));
+            case NOT_READY ->
+                Optional.of(new Refusal.NotReady(context.state().name(), operation.whyNotReady(requested)));
+        };
+    }
+
+    static Decision accepted(Ending ending) {
+        return new Decision.Accepted(ending.continuesAs(), ending.events());
+    }
+}

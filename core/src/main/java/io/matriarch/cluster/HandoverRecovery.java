@@ -1,0 +1,215 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.failover.Contact;
+import io.matriarch.failover.FailoverPolicy;
+import io.matriarch.failover.LeaderCondition;
+import io.matriarch.failover.NodeView;
+import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.cluster.Handover;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverKind;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What an adoption or a release does when it loses a host, so that one of the two systems can act again (docs/operations.md). */
+record HandoverRecovery(DecisionContext context, Handover handover) {
+
+    /** Of the steps that are aborted if they cannot finish. */
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Begins the recorded problem of a release that only the operator can take further. */
+    private static final String NO_PRIMARY = "the primary is unreachable or stopped: ";
+
+    /** The events that take the place of the current step; mostly none. */
+    List<ClusterEvent> events() {
+        if (handover.step() == HandoverStep.SUSPEND) {
+            return whyNotReleased()
+                    .<List<ClusterEvent>>map(why -> List.of(
+                            new HandoverEnded(handover.operation(), handover.kind(), Optional.of(why), context.now()),
+                            new ClusterResumed(context.now())))
+                    .orElse(List.of());
+        }
+        if (!hasPrimaryAgent()) {
+            return List.of();
+        }
+        if (isPrimaryStopped()) {
+            return resuming("PostgreSQL has stopped on " + primary());
+        }
+        return isPrimaryLost() ? whenPrimaryIsLost() : List.of();
+    }
+
+    private Optional<String> whyNotReleased() {
+        var lost = context.members(context::isLost);
+        if (!lost.isEmpty()) {
+            return Optional.of("the agent of %s is unreachable".formatted(UpgradeMove.names(lost)));
+        }
+        if (isPrimaryStopped()) {
+            return Optional.of("PostgreSQL has stopped on " + primary());
+        }
+        return handover.problem().filter(_ -> context.hasLasted(handover.since(), TIMEOUT));
+    }
+
+    /**
+     * A primary under a paused Patroni, or under no tool, does not stop when it is cut off. So it is fenced only by its agent's lease, or
+     * by detaching every standby that could acknowledge its commits.
+     */
+    private List<ClusterEvent> whenPrimaryIsLost() {
+        var state = context.state();
+        var seen = context.seen();
+        var why = primary() + " is unreachable";
+        var standbys = state.standbys().standbys();
+        var policyCanFence = standbys.isEmpty()
+                ? seen.recordedEpoch().equals(state.epoch())
+                : seen.standbysOf(state.epoch())
+                        .filter(stored -> stored.record().isSettled())
+                        .isPresent();
+        if (policyCanFence) {
+            return resuming(why);
+        }
+        if (standbys.isEmpty()
+                || !LostHosts.isPrimarySilent(context)
+                || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty())) {
+            return List.of();
+        }
+        var suspected = suspected();
+        var events = new ArrayList<>(resuming(why));
+        events.add(new RevocationStarted(
+                context.ids().next(),
+                seen.nextAfter(state.epoch()),
+                primary(),
+                StandbyRecord.settled(state.epoch(), new StandbySet(1, standbys)),
+                seen.key().standbys().map(StoredStandbys::revision).orElse(0L),
+                "the primary was lost during the adoption",
+                suspected.lastWellAt(),
+                context.now(),
+                suspected.evidence(),
+                context.now()));
+        return events;
+    }
+
+    /** Turns on automatic failover and lets every agent work. The adoption ends once the cluster is healthy. */
+    private List<ClusterEvent> resuming(String why) {
+        return List.of(
+                progressed(HandoverStep.DROP_SLOTS, Optional.empty(), why + ", so automatic failover begins now"),
+                new ClusterResumed(context.now()),
+                suspected());
+    }
+
+    private LeaderSuspected suspected() {
+        var leader = context.state().leader().orElseThrow();
+        var seen = context.seen();
+        var condition = LeaderCondition.of(context.state(), leader, seen, context.timings(), context.now());
+        var lastWellAt = seen.node(primary())
+                .lastWellAt()
+                .filter(leader.since()::isBefore)
+                .orElse(leader.since());
+        return new LeaderSuspected(
+                leader.epoch(),
+                primary(),
+                lastWellAt,
+                FailoverPolicy.evidenceOf(leader, condition, seen, context.now()),
+                context.now());
+    }
+
+    /** Goes on without the primary, on the operator's word. */
+    Optional<Ending> withoutPrimary() {
+        if (handover.kind().adopts()) {
+            return isPrimaryLost()
+                    ? LostHosts.forcedFailover(context)
+                            .map(failover -> failover.after(resuming(primary() + " is unreachable")))
+                    : Optional.empty();
+        }
+        return handover.problem()
+                .filter(why -> why.startsWith(NO_PRIMARY)
+                        && handover.moved().size() + 1
+                                < context.state().instances().size())
+                .map(_ -> Ending.through(
+                        handover.operation(),
+                        List.of(leavingOut(primary(), "an operator states that its host is off")),
+                        "the commits that no standby has received; first make sure that the host of %s is off; %s"
+                                .formatted(
+                                        primary(),
+                                        handover.kind() == HandoverKind.TO_PATRONI
+                                                ? "Patroni then promotes a standby"
+                                                : "then promote a standby yourself")));
+    }
+
+    /** A release leaves out a standby after a second failure, and the primary only once Patroni runs everywhere. */
+    List<ClusterEvent> leavingOut(HandoverProgress.Outcome.Lost lost) {
+        return lost.instances().stream()
+                .filter(id ->
+                        handover.problem().isPresent() && !handover.moved().contains(id))
+                .filter(id -> handover.step() == HandoverStep.RESUME_PATRONI || !id.equals(primary()))
+                .filter(_ -> !context.members(id -> !lost.instances().contains(id)
+                                && !handover.moved().contains(id))
+                        .isEmpty())
+                .map(id -> leavingOut(id, "its host is unreachable or its PostgreSQL is stopped"))
+                .toList();
+    }
+
+    String problem(HandoverProgress.Outcome.Lost lost) {
+        return (lost.instances().contains(primary()) ? NO_PRIMARY : "") + lost.why();
+    }
+
+    private ClusterEvent leavingOut(InstanceId id, String why) {
+        return progressed(
+                handover.step(),
+                Optional.of(id),
+                "%s is left out, and has to be released by hand: %s".formatted(id, why));
+    }
+
+    boolean isPrimaryLost() {
+        return hasPrimaryAgent() && isLost(primary());
+    }
+
+    /** An agent that has not reported yet may be slow to start, so only a host that does not answer counts then. */
+    boolean isLost(InstanceId id) {
+        var node = context.seen().node(id);
+        if (node.reportedAfter(handover.startedAt())) {
+            return context.isLost(id);
+        }
+        var first = context.state().isLedBy(id) ? HandoverStep.START_PRIMARY_AGENT : HandoverStep.START_STANDBY_AGENTS;
+        var wasAwaited = handover.step() != first
+                || handover.problem().isPresent()
+                || context.hasLasted(handover.since(), context.timings().lease().ttl());
+        return wasAwaited
+                && node.contact() instanceof Contact.Detached detached
+                && !detached.hostAnswers()
+                && !detached.equals(NodeView.unseen(detached.since()).contact());
+    }
+
+    private boolean hasPrimaryAgent() {
+        var state = context.state();
+        return handover.kind().adopts()
+                && HandoverProgress.suspendsFailover(state)
+                && state.leader().isPresent()
+                && Handover.supervises(state, primary());
+    }
+
+    private boolean isPrimaryStopped() {
+        var node = context.seen().node(primary());
+        return node.reportedAfter(handover.startedAt())
+                && node.word().filter(report -> report.postgres().isStopped()).isPresent();
+    }
+
+    private InstanceId primary() {
+        return context.state().leader().orElseThrow().instance();
+    }
+
+    private ClusterEvent progressed(HandoverStep step, Optional<InstanceId> member, String problem) {
+        return new HandoverProgressed(handover.operation(), step, member, Optional.of(problem), context.now());
+    }
+}

@@ -1,0 +1,126 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.RevocationAbandoned;
+import io.matriarch.protocol.event.SwitchoverAbandoned;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A bootstrap, a failover or a switchover. {@link ChangeProgress} extends the deadlines for a candidate that makes progress. */
+record LeaderChangeOperation(DecisionContext context, LeadershipChange change) implements Operation {
+
+    private static final Duration EXPECTED_BOOTSTRAP = Duration.ofHours(1);
+
+    static Stream<LeaderChangeOperation> in(DecisionContext context) {
+        return context.state().change().stream().map(change -> new LeaderChangeOperation(context, change));
+    }
+
+    @Override
+    public OperationId id() {
+        return change.operation();
+    }
+
+    @Override
+    public String kind() {
+        return switch (change) {
+            case LeadershipChange.Bootstrap _ -> "bootstrap";
+            case LeadershipChange.Revocation _ -> "failover";
+            case LeadershipChange.Failover failover -> failover.restored().isPresent() ? "restore" : "failover";
+            case LeadershipChange.Switchover _ -> "switchover";
+        };
+    }
+
+    @Override
+    public String title() {
+        return "a leader change to " + change.subject();
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return Admission.Stage.LEADER_CHANGE;
+    }
+
+    @Override
+    public ApiRole role() {
+        return change instanceof LeadershipChange.Switchover ? ApiRole.OPERATOR : ApiRole.ADMIN;
+    }
+
+    @Override
+    public Progress progress() {
+        var timings = context.timings();
+        var since = change.lastStepAt();
+        return switch (change) {
+            case LeadershipChange.Bootstrap c ->
+                new Progress(
+                        "initializing",
+                        since,
+                        c.to() + " to create its data directory and start",
+                        since.plus(EXPECTED_BOOTSTRAP),
+                        Progress.OVERDUE);
+            case LeadershipChange.Revocation c ->
+                phase("detaching", "the synchronous standbys to detach from " + c.from(), timings.promotion());
+            case LeadershipChange.Switchover c
+            when c.isBeingPrepared() -> phase("checkpoint", "a checkpoint on " + c.from(), ChangeProgress.CHECKPOINT);
+            case LeadershipChange.Switchover c
+            when c.stoppedAt().isEmpty() -> phase("demoting", c.from() + " to shut down", timings.demotion());
+            case LeadershipChange.Switchover _, LeadershipChange.Failover _ ->
+                phase(
+                        "promoting",
+                        change.subject() + " to acquire the leader key and be promoted",
+                        timings.promotion().plus(timings.lease().ttl()).plus(timings.demotion()));
+        };
+    }
+
+    private Progress phase(String name, String waitsFor, Duration limit) {
+        return new Progress(
+                name,
+                change.lastStepAt(),
+                waitsFor,
+                context.deadline(change.lastStepAt(), limit),
+                "it is aborted unless it makes progress, and a primary is chosen again");
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        return change instanceof LeadershipChange.Switchover switchover && switchover.isBeingPrepared()
+                ? abandoned(Ending.BY_OPERATOR).map(event -> Ending.atOnce(Ending.NOTHING, event))
+                : Optional.empty();
+    }
+
+    /** As after a timeout. A candidate that has acquired the leader key may have acknowledged commits, so it is not given up. */
+    @Override
+    public Optional<Ending> force() {
+        if (change instanceof LeadershipChange.Bootstrap) {
+            return Optional.of(
+                    RemovalOperation.keepingData(context, "the cluster's registration; its files stay on the hosts"));
+        }
+        return abandoned(Ending.BY_OPERATOR)
+                .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
+                .map(event ->
+                        Ending.atOnce("this attempt; there may be no writes until a primary is chosen again", event));
+    }
+
+    /** The event that ends it early; a bootstrap has none. */
+    Optional<ClusterEvent> abandoned(String why) {
+        var now = context.now();
+        return switch (change) {
+            case LeadershipChange.Failover c ->
+                Optional.of(new FailoverAbandoned(c.operation(), c.epoch(), c.to(), why, now));
+            case LeadershipChange.Revocation c ->
+                Optional.of(new RevocationAbandoned(c.operation(), c.epoch(), why, now));
+            case LeadershipChange.Switchover c ->
+                Optional.of(new SwitchoverAbandoned(c.operation(), c.epoch(), why, now));
+            case LeadershipChange.Bootstrap _ -> Optional.empty();
+        };
+    }
+}

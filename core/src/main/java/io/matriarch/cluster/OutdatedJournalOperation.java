@@ -1,0 +1,88 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.Requested;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A journal that is older than its cluster is being brought up to date. */
+record OutdatedJournalOperation(DecisionContext context, String obstacle) implements Operation {
+
+    private static final Duration EXPECTED = Duration.ofMinutes(2);
+
+    /** An adoption takes an epoch above etcd's by itself. */
+    static Stream<OutdatedJournalOperation> in(DecisionContext context) {
+        return HandoverProgress.suspendsFailover(context.state())
+                ? Stream.empty()
+                : AdoptionProgress.obstacle(context.state(), context.seen(), context.now()).stream()
+                        .map(why -> new OutdatedJournalOperation(context, why));
+    }
+
+    @Override
+    public OperationId id() {
+        return new OperationId(kind());
+    }
+
+    @Override
+    public String kind() {
+        return "outdated-journal";
+    }
+
+    @Override
+    public String title() {
+        return "the update of the journal";
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return Admission.Stage.OUTDATED_JOURNAL;
+    }
+
+    @Override
+    public String whyNotReady(Requested requested) {
+        return obstacle;
+    }
+
+    @Override
+    public Progress progress() {
+        var since = context.seen().startedAt();
+        return new Progress(
+                "comparing",
+                since,
+                "the journal to catch up (%s)".formatted(obstacle),
+                since.plus(EXPECTED),
+                Progress.OVERDUE);
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Ending> force() {
+        var running = context.members(id -> context.seen()
+                .node(id)
+                .postgres()
+                .filter(server -> !server.isStopped())
+                .isPresent());
+        return running.isEmpty()
+                ? Optional.of(
+                        RemovalOperation.keepingData(context, "the cluster's registration; its data stay on the hosts"))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Ending> answer(ClusterCommand command) {
+        return command instanceof ClusterCommand.RemoveCluster(var deleteData) && !deleteData
+                ? force()
+                : Optional.empty();
+    }
+}

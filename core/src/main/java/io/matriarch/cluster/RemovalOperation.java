@@ -1,0 +1,89 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.cluster.internal.Requested;
+import io.matriarch.protocol.cluster.Removal;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.ClusterRemoved;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The removal of a whole cluster. It cannot be undone, only cut short. */
+record RemovalOperation(DecisionContext context, Removal removal) implements Operation {
+
+    private static final Duration EXPECTED = Duration.ofMinutes(5);
+
+    /** Starts a removal that keeps the data. */
+    static Ending keepingData(DecisionContext context, String loses) {
+        var operation = context.ids().next();
+        return Ending.through(operation, List.of(new ClusterRemovalStarted(operation, false, context.now())), loses);
+    }
+
+    @Override
+    public OperationId id() {
+        return removal.operation();
+    }
+
+    @Override
+    public String kind() {
+        return "remove-cluster";
+    }
+
+    @Override
+    public String title() {
+        return "the removal of " + context.state().name();
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return Admission.Stage.CLUSTER_REMOVAL;
+    }
+
+    @Override
+    public String whyNotReady(Requested requested) {
+        return "it is being removed";
+    }
+
+    @Override
+    public Progress progress() {
+        var unreachable = context.members(id -> !context.seen().node(id).isAttached());
+        var waitsFor = "every agent to stop PostgreSQL" + (removal.deleteData() ? " and delete its data" : "");
+        return new Progress(
+                removal.deleteData() ? "deleting" : "stopping",
+                removal.startedAt(),
+                waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + UpgradeMove.names(unreachable)),
+                removal.startedAt().plus(EXPECTED),
+                Progress.OVERDUE);
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        return removal.deleteData()
+                ? Optional.of(keepingData(
+                        context,
+                        "nothing more; the cluster is removed, and data that are not deleted yet stay on the hosts"))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Ending> force() {
+        return Optional.of(Ending.atOnce(
+                        "the control of servers that have not stopped yet; the cluster is removed at once",
+                        new ClusterRemoved(id(), false, context.now())))
+                .filter(_ -> !removal.deleteData());
+    }
+
+    @Override
+    public Optional<Ending> answer(ClusterCommand command) {
+        return command instanceof ClusterCommand.RemoveCluster(var deleteData) && !deleteData
+                ? abort()
+                : Optional.empty();
+    }
+}

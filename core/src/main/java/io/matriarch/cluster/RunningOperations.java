@@ -1,0 +1,163 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Exit;
+import io.matriarch.cluster.internal.OperationStatus;
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The operations that run in a cluster, and the commands that end them (docs/operations.md). */
+public final class RunningOperations {
+
+    /** Of several operations that refuse a command, the first gives the reason. */
+    private static final List<Function<DecisionContext, Stream<? extends Operation>>> KINDS = List.of(
+            UpgradeOperation::in,
+            HandoverOperation::in,
+            OutdatedJournalOperation::in,
+            LeaderChangeOperation::in,
+            RolloutOperation::in,
+            TaskOperation::in,
+            RotationOperation::in,
+            PendingFailover::in,
+            CommitWait::in,
+            ScheduledOperation::in);
+
+    private RunningOperations() {}
+
+    /** Those of that state. */
+    public static List<OperationStatus> of(ClusterState state, Observations seen, Instant now) {
+        var context = DecisionContext.preview(state, seen, now);
+        return in(context).stream().map(operation -> status(context, operation)).toList();
+    }
+
+    /** Those of a view; {@code now} counts only for one without live inputs. */
+    public static List<OperationStatus> of(ClusterView view, Instant now) {
+        var context = contextOf(view, now);
+        return of(context.state(), context.seen(), context.now());
+    }
+
+    /** The operations that {@code abort} may mean. It is accepted only for exactly one. */
+    public static List<Operation> meantBy(ClusterCommand.Abort abort, ClusterView view, Instant now) {
+        return meantBy(abort, in(contextOf(view, now)));
+    }
+
+    /** The ids of those that the state alone shows. */
+    public static List<OperationId> ids(ClusterState state, Instant now) {
+        return in(DecisionContext.preview(state, Observations.none(now), now)).stream()
+                .map(Operation::id)
+                .toList();
+    }
+
+    private static DecisionContext contextOf(ClusterView view, Instant now) {
+        return view.live()
+                .map(live ->
+                        DecisionContext.preview(view.state(), RecordedObservations.restore(live.observed()), live.at()))
+                .orElseGet(() -> DecisionContext.preview(view.state(), Observations.none(now), now));
+    }
+
+    static List<Operation> in(DecisionContext context) {
+        return switch (context.state().lifecycle()) {
+            case UNKNOWN, REMOVED -> List.of();
+            case LEAVING ->
+                List.of(new RemovalOperation(context, context.state().removal().orElseThrow()));
+            case MANAGED ->
+                KINDS.stream().<Operation>flatMap(kind -> kind.apply(context)).toList();
+        };
+    }
+
+    private static OperationStatus status(DecisionContext context, Operation operation) {
+        var progress = operation.progress();
+        return new OperationStatus(
+                operation.id(),
+                operation.kind(),
+                operation.title(),
+                progress,
+                context.now().isAfter(progress.deadline()),
+                exits(context, operation));
+    }
+
+    private static List<Exit> exits(DecisionContext context, Operation operation) {
+        var id = Optional.of(operation.id().value());
+        var line = "matriarch abort %s %s".formatted(context.state().name(), operation.id());
+        var exits = new ArrayList<Exit>();
+        ending(context, operation, operation::abort)
+                .ifPresent(end -> exits.add(new Exit(new ClusterCommand.Abort(id, false), line, end.loses())));
+        operation.otherExits().stream()
+                .filter(exit -> ClusterDecider.decide(
+                                context.state(), exit.command(), context.seen(), context.now(), context.ids())
+                        instanceof Decision.Accepted)
+                .forEach(exits::add);
+        ending(context, operation, operation::force)
+                .ifPresent(
+                        end -> exits.add(new Exit(new ClusterCommand.Abort(id, true), line + " --force", end.loses())));
+        return exits;
+    }
+
+    /** What an outdated journal says about other operations may no longer be true. */
+    private static Optional<Ending> ending(
+            DecisionContext context, Operation operation, Supplier<Optional<Ending>> way) {
+        return operation instanceof OutdatedJournalOperation
+                        || OutdatedJournalOperation.in(context).findAny().isEmpty()
+                ? way.get()
+                : Optional.empty();
+    }
+
+    /** Without a name, neither the step of another operation nor one that has not begun is meant. */
+    private static List<Operation> meantBy(ClusterCommand.Abort abort, List<Operation> running) {
+        return running.stream()
+                .filter(one -> abort.operation()
+                        .map(name -> name.equals(one.id().value()) || name.equals(one.kind()))
+                        .orElseGet(() -> running.size() == 1
+                                || (!(one instanceof ScheduledOperation)
+                                        && running.stream().noneMatch(other -> other.includes(one)))))
+                .toList();
+    }
+
+    static Decision abort(DecisionContext context, ClusterCommand.Abort abort) {
+        var cluster = context.state().name();
+        var running = in(context);
+        var meant = meantBy(abort, running);
+        if (running.isEmpty()) {
+            return new Decision.Refused(
+                    new Refusal.NothingToDo("no operation of %s is in progress".formatted(cluster)));
+        }
+        if (meant.size() != 1) {
+            var names = running.stream()
+                    .map(one -> "%s (%s)".formatted(one.id(), one.kind()))
+                    .collect(Collectors.joining(", "));
+            return new Decision.Refused(new Refusal.Contradiction(
+                    List.of("name exactly one of the operations of %s: %s".formatted(cluster, names))));
+        }
+        var operation = meant.getFirst();
+        return ending(
+                        context,
+                        operation,
+                        () -> abort.force() ? operation.force().or(operation::abort) : operation.abort())
+                .map(CommandAdmission::accepted)
+                .orElseGet(
+                        () -> new Decision.Refused(new Refusal.NotReady(cluster, whyNotAborted(context, operation))));
+    }
+
+    private static String whyNotAborted(DecisionContext context, Operation operation) {
+        var progress = operation.progress();
+        var exits = exits(context, operation).stream()
+                .map(exit -> "; `%s` ends it, and loses %s".formatted(exit.line(), exit.loses()))
+                .collect(Collectors.joining());
+        return "%s cannot be aborted this way in the phase %s, where it waits for %s%s"
+                .formatted(operation.title(), progress.phase(), progress.waitsFor(), exits);
+    }
+}

@@ -1,0 +1,64 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.event.ScheduleCancelled;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.Schedule;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** An operation that has not started yet. The state does not say when it was scheduled, so its phase counts from when it is due. */
+record ScheduledOperation(DecisionContext context, Schedule schedule) implements Operation {
+
+    static Stream<ScheduledOperation> in(DecisionContext context) {
+        return context.state().scheduled().stream().map(schedule -> new ScheduledOperation(context, schedule));
+    }
+
+    @Override
+    public OperationId id() {
+        return schedule.id();
+    }
+
+    @Override
+    public String kind() {
+        return "schedule";
+    }
+
+    @Override
+    public String title() {
+        return "the scheduled " + schedule.what().words();
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return Admission.Stage.WAITING;
+    }
+
+    @Override
+    public ApiRole role() {
+        return ApiRole.OPERATOR;
+    }
+
+    @Override
+    public Progress progress() {
+        var deadline = schedule.due().plus(Scheduling.GRACE);
+        return context.now().isBefore(schedule.due())
+                ? new Progress("scheduled", context.now(), schedule.due().toString(), deadline, "it is skipped")
+                : new Progress(
+                        "due",
+                        schedule.due(),
+                        "a healthy cluster that is not paused and runs no other operation",
+                        deadline,
+                        "it is skipped");
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        return Optional.of(Ending.atOnce(Ending.NOTHING, new ScheduleCancelled(id(), schedule.what(), context.now())));
+    }
+}

@@ -1,0 +1,139 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.Admission;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.cluster.internal.Operation.Progress;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.cluster.InstanceTask;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A restart, reinit, backup, restore or removal of one instance. */
+record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask task) implements Operation {
+
+    /** How long a task waits for an unreachable agent. */
+    static final Duration AGENT_TIMEOUT = Duration.ofSeconds(60);
+
+    static Stream<TaskOperation> in(DecisionContext context) {
+        return context.state().instances().values().stream()
+                .flatMap(instance ->
+                        instance.task().stream().map(task -> new TaskOperation(context, instance.id(), task)));
+    }
+
+    @Override
+    public OperationId id() {
+        return task.operation();
+    }
+
+    @Override
+    public String kind() {
+        return task.kind().isBackup() ? "backup" : task.kind().word();
+    }
+
+    @Override
+    public String title() {
+        return "%s of %s".formatted(task.kind().word(), instance);
+    }
+
+    @Override
+    public Admission.Stage stage() {
+        return switch (task.kind()) {
+            case RESTART, REINIT -> Admission.Stage.RESTART_OR_REINIT;
+            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR -> Admission.Stage.BACKUP;
+            case RESTORE -> Admission.Stage.RESTORE;
+            case REMOVE, REMOVE_WITH_DATA -> Admission.Stage.INSTANCE_REMOVAL;
+        };
+    }
+
+    @Override
+    public ApiRole role() {
+        return task.kind().removes() || task.kind() == TaskKind.RESTORE ? ApiRole.ADMIN : ApiRole.OPERATOR;
+    }
+
+    @Override
+    public boolean occupies(InstanceId other) {
+        return instance.equals(other);
+    }
+
+    @Override
+    public Progress progress() {
+        if (awaitsAgent()) {
+            return new Progress(
+                    "unreachable", task.startedAt(), "the agent of " + instance, agentDeadline(), "it fails");
+        }
+        var limit = switch (task.kind()) {
+            case RESTART, REMOVE, REMOVE_WITH_DATA -> Duration.ofMinutes(5);
+            case REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE -> Duration.ofHours(12);
+        };
+        return new Progress(
+                "running",
+                task.startedAt(),
+                "%s to finish the %s".formatted(instance, task.kind().word()),
+                task.startedAt().plus(limit),
+                Progress.OVERDUE);
+    }
+
+    /** An unreachable primary may be working. If it is not, the failover ends its task. */
+    private boolean awaitsAgent() {
+        return !context.seen().node(instance).isAttached() && !context.state().isLedBy(instance);
+    }
+
+    private Instant agentDeadline() {
+        return context.deadline(
+                Collections.max(List.of(
+                        task.startedAt(),
+                        context.seen().node(instance).contact().since())),
+                AGENT_TIMEOUT);
+    }
+
+    /** Its end, if it can no longer succeed or its agent has been waited for in vain. */
+    Optional<ClusterEvent> expiry() {
+        var state = context.state();
+        if (task.kind().isBackup() && !state.isLedBy(instance)) {
+            return Optional.of(failed(instance + " is no longer the primary"));
+        }
+        return RestoreProgress.overtaken(state, task)
+                .filter(_ -> task.kind() == TaskKind.RESTORE)
+                .or(() -> awaitsAgent() && !context.now().isBefore(agentDeadline())
+                        ? Optional.of("its agent has been unreachable for %s s, so the outcome is unknown"
+                                .formatted(AGENT_TIMEOUT.toSeconds()))
+                        : Optional.empty())
+                .map(this::failed);
+    }
+
+    @Override
+    public Optional<Ending> abort() {
+        var loses = switch (task.kind()) {
+            case RESTART, REINIT ->
+                "nothing; a %s that has begun on the host is finished"
+                        .formatted(task.kind().word());
+            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE ->
+                "the work of this " + task.kind().word();
+            case REMOVE, REMOVE_WITH_DATA ->
+                "nothing; %s rejoins, by a clone if its data are already deleted".formatted(instance);
+        };
+        return Optional.of(Ending.atOnce(loses, failed(Ending.BY_OPERATOR)));
+    }
+
+    @Override
+    public List<ClusterEvent> supersededBy(ClusterCommand command) {
+        return List.of(failed("superseded by a "
+                + (command instanceof ClusterCommand.RemoveInstance ? TaskKind.REMOVE.word() : command.word())));
+    }
+
+    private ClusterEvent failed(String why) {
+        return new InstanceTaskFailed(task.operation(), instance, why, context.now());
+    }
+}

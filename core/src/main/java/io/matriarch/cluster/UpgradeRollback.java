@@ -1,0 +1,290 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.failover.Observations;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.MajorUpgradeEnded;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.upgrade.StepResult;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradePlan;
+import io.matriarch.protocol.upgrade.UpgradeStep;
+import io.matriarch.protocol.upgrade.UpgradedData;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rollback of a major upgrade to its fallback. The upgraded members only stop until the fallback runs as primary, so the rollback
+ * can be cancelled up to then.
+ */
+final class UpgradeRollback {
+
+    private final DecisionContext context;
+    private final ClusterState state;
+    private final Observations seen;
+    private final Instant now;
+    private final MajorUpgrade upgrade;
+    private final UpgradePlan plan;
+    private final OfflineUpgrade offline;
+
+    UpgradeRollback(DecisionContext context, MajorUpgrade upgrade) {
+        this.context = context;
+        this.state = context.state();
+        this.seen = context.seen();
+        this.now = context.now();
+        this.upgrade = upgrade;
+        this.plan = upgrade.plan();
+        this.offline = new OfflineUpgrade(state, seen, now, context.ids());
+    }
+
+    /** In an offline phase: whether it belongs to a rollback, or to the way back from one. */
+    static boolean wasStarted(MajorUpgrade upgrade) {
+        return !upgrade.operation().equals(upgrade.id());
+    }
+
+    /** Whether that member's last step has left the data directory of the old version in place. */
+    static boolean isUntouched(MajorUpgrade upgrade, InstanceId id) {
+        return upgrade.hasDone(id, UpgradeStep.VERIFY) || upgrade.hasDone(id, UpgradeStep.UNDO);
+    }
+
+    /** Why it cannot start. A fallback that is being linked has never run the new version, so that can still be undone. */
+    Optional<String> obstacle() {
+        var fallback = plan.fallback()
+                .filter(upgrade::holds)
+                .filter(id -> state.instance(id).flatMap(InstanceState::task).isEmpty())
+                .filter(id -> upgrade.orders().get(id) != UpgradeStep.DISCARD
+                        && upgrade.result(id, UpgradeStep.DISCARD).isEmpty());
+        if (fallback.isEmpty()) {
+            return Optional.of("its upgrade has no fallback; only a backup has the data of PostgreSQL " + plan.from());
+        }
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            return Optional.of("etcd is unreachable");
+        }
+        var isIntact = seen.node(fallback())
+                .word()
+                .filter(report -> !isUntouched(upgrade, fallback())
+                        || report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
+                .isPresent();
+        return isIntact
+                ? Optional.empty()
+                : Optional.of("the agent of the fallback %s is unreachable, or does not have the data of PostgreSQL %s"
+                        .formatted(fallback(), plan.from()));
+    }
+
+    Ending start() {
+        var why = "superseded by a rollback";
+        var operation = context.ids().next();
+        var events = new ArrayList<ClusterEvent>();
+        // If the new version does not start, one failover follows another, so a rollback cannot wait for their end.
+        state.change()
+                .or(() -> state.leader().flatMap(Leadership::unfinished))
+                .flatMap(change -> new LeaderChangeOperation(context, change).abandoned(why))
+                .ifPresent(events::add);
+        if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
+            events.add(new MajorUpgradeEnded(upgrade.operation(), false, why, now));
+        }
+        events.add(new UpgradeMove(state, UpgradePhase.ROLLING_BACK)
+                .as(operation)
+                .inNextEpoch(seen)
+                .onlyOrdersOfHeld()
+                .order(isUntouched(upgrade, fallback()) ? List.of() : List.of(fallback()), UpgradeStep.UNDO)
+                .hold(state.instances().keySet())
+                .at(
+                        now,
+                        "rolling back to %s, which lacks all writes since the upgrade: stopping all members"
+                                .formatted(fallback())));
+        return Ending.through(operation, events, loss());
+    }
+
+    /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
+    String loss() {
+        var bytes = seen.node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
+                .word()
+                .flatMap(report -> report.postgres().position())
+                .flatMap(end -> upgrade.endOfWal().map(end::bytesAheadOf));
+        return "all writes since the upgrade"
+                + bytes.map(" (at most %s bytes of WAL)"::formatted).orElse("");
+    }
+
+    /** How long a primary that cannot be told to stop may go on. */
+    Duration fencingTime() {
+        return context.timings().demotion().plus(context.timings().lease().ttl());
+    }
+
+    /** An unreachable primary is fenced once all others have stopped, so that none acknowledges its commits, and its lease has expired. */
+    List<ClusterEvent> stopping() {
+        var failure = upgrade.result(fallback(), UpgradeStep.UNDO).flatMap(StepResult::failure);
+        if (context.isLost(fallback()) || failure.isPresent()) {
+            return eventsOf(cancel("the fallback %s is unusable: %s"
+                    .formatted(fallback(), failure.orElse("its agent is unreachable"))));
+        }
+        var running = running();
+        var isFenced = running.stream().allMatch(context::isLost)
+                && (!running.contains(leader())
+                        || (running.size() == 1
+                                && seen.key() instanceof LeaderKey.Absent
+                                && context.hasLasted(upgrade.since(), fencingTime())));
+        return isFenced && isFallbackReady() ? offline.restart(promotion(), fallback()) : List.of();
+    }
+
+    private List<InstanceId> running() {
+        return context.members(id -> offline.stopped(id).isEmpty());
+    }
+
+    private boolean isFallbackReady() {
+        return offline.stopped(fallback()).isPresent() && isUntouched(upgrade, fallback());
+    }
+
+    private UpgradeMove promotion() {
+        return new UpgradeMove(state, UpgradePhase.RESTARTING)
+                .inNextEpoch(seen)
+                .failing(loss())
+                .ledBy(fallback(), upgrade.oldSystem(), plan.from(), offline.unusedTimeline());
+    }
+
+    List<ClusterEvent> restarting() {
+        var outcome = offline.outcomeOfStart(plan.from());
+        var timeline = offline.startedOn();
+        if (timeline.isEmpty()) {
+            return hasFailedToStart() ? eventsOf(cancel(outcome)) : List.of();
+        }
+        var events = new ArrayList<ClusterEvent>();
+        events.add(new UpgradeMove(state, UpgradePhase.CLOSING)
+                .ledBy(fallback(), upgrade.oldSystem(), plan.from(), timeline.get())
+                .order(upgrade.held(), UpgradeStep.SET_ASIDE)
+                .cleaning()
+                .at(now, outcome));
+        MajorUpgradeProgress.fullBackup(state, context.ids(), now).ifPresent(events::add);
+        events.add(new MajorUpgradeEnded(
+                upgrade.operation(),
+                true,
+                "rolled back: %s, and the other members are cloned from it%s"
+                        .formatted(outcome, MajorUpgradeProgress.inventoryAdvice(plan.from())),
+                now));
+        return events;
+    }
+
+    private boolean hasFailedToStart() {
+        return context.isLost(fallback()) || context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT);
+    }
+
+    /** Returns to the new version, if that loses no commit. */
+    Optional<Ending> cancel(String why) {
+        var wasNotPromoted = hasFailedToStart()
+                && seen.node(fallback())
+                        .word()
+                        .map(AgentReport::postgres)
+                        .filter(server -> server.role().equals(Optional.of(PostgresReport.ServerRole.STANDBY)))
+                        .isPresent();
+        var fallbackHasNoCommit =
+                upgrade.phase() == UpgradePhase.ROLLING_BACK || offline.cannotAcknowledge() || wasNotPromoted;
+        return newestUpgraded()
+                .filter(id -> fallbackHasNoCommit && id.equals(upgrade.pooler()))
+                .map(id -> {
+                    var set =
+                            LostHosts.synchronousAmong(state, id, context.members(other -> !other.equals(fallback())));
+                    var keepsSet = upgrade.phase() == UpgradePhase.ROLLING_BACK || set.isEmpty();
+                    return returning(
+                            returnTo(id),
+                            keepsSet ? state.standbysUnder(id) : set,
+                            why,
+                            "nothing; the cluster stays on PostgreSQL " + plan.to());
+                });
+    }
+
+    /** Goes on with the hosts that answer: with the fallback if it is among them, else with the new version. */
+    Optional<Ending> force() {
+        var reachable = context.members(id -> !context.isLost(id));
+        var word = LostHosts.word(context);
+        var isKeyFree = seen.key() instanceof LeaderKey.Absent;
+        if (upgrade.phase() == UpgradePhase.ROLLING_BACK && !context.isLost(fallback())) {
+            var set = LostHosts.synchronousAmong(state, fallback(), reachable);
+            var start = promotion()
+                    .at(now, "starting %s as primary on PostgreSQL %s: %s".formatted(fallback(), plan.from(), word));
+            return Optional.of(Ending.through(
+                            upgrade.operation(),
+                            offline.withStandbys(start, set),
+                            loss() + LostHosts.warning(context, set)))
+                    .filter(_ -> isKeyFree
+                            && isFallbackReady()
+                            && running().contains(leader())
+                            && running().stream().allMatch(context::isLost));
+        }
+        return newestUpgraded()
+                .filter(_ -> hasFailedToStart() && (isKeyFree || !context.isLost(fallback())))
+                .map(id -> {
+                    var set = LostHosts.synchronousAmong(
+                            state,
+                            id,
+                            reachable.stream()
+                                    .filter(other -> !other.equals(fallback()))
+                                    .toList());
+                    var loss = "the commits that %s lacks, such as any that %s has taken since the rollback"
+                            .formatted(id, fallback());
+                    return returning(returnTo(id).failing(loss), set, word, loss + LostHosts.warning(context, set));
+                });
+    }
+
+    /** The last primary, unless it is lost or a failover that the rollback superseded has promoted another member. */
+    private Optional<InstanceId> newestUpgraded() {
+        var system = upgrade.upgraded().map(UpgradedData::system);
+        return context.members(id -> !id.equals(fallback()) && !upgrade.orders().containsKey(id)).stream()
+                .filter(id -> seen.node(id)
+                        .word()
+                        .flatMap(report -> report.postgres().system())
+                        .equals(system))
+                .max(Comparator.comparing(this::timelineOf)
+                        .thenComparing(upgrade.pooler()::equals)
+                        .thenComparing(id -> seen.node(id).position().orElse(Lsn.ZERO)));
+    }
+
+    private Timeline timelineOf(InstanceId id) {
+        return seen.node(id).postgres().flatMap(PostgresReport::timeline).orElse(new Timeline(1));
+    }
+
+    private UpgradeMove returnTo(InstanceId id) {
+        return new UpgradeMove(state, UpgradePhase.STARTING)
+                .as(context.ids().next())
+                .inNextEpoch(seen)
+                .hold(List.of(fallback()))
+                .ledBy(
+                        id,
+                        upgrade.upgraded().orElseThrow().system(),
+                        plan.to(),
+                        id.equals(upgrade.pooler()) ? timelineOf(id) : offline.unusedTimeline());
+    }
+
+    private Ending returning(UpgradeMove move, StandbySet standbys, String why, String loses) {
+        var start = move.at(now, "returning to PostgreSQL " + plan.to());
+        return Ending.through(start.operation(), offline.withStandbys(start, standbys), loses)
+                .after(List.of(
+                        new MajorUpgradeEnded(upgrade.operation(), false, "the rollback was cancelled: " + why, now)));
+    }
+
+    private static List<ClusterEvent> eventsOf(Optional<Ending> ending) {
+        return ending.map(Ending::events).orElse(List.of());
+    }
+
+    private InstanceId fallback() {
+        return plan.fallback().orElseThrow();
+    }
+
+    private InstanceId leader() {
+        return state.leader().orElseThrow().instance();
+    }
+}

@@ -1,0 +1,225 @@
+package io.matriarch.cluster.internal;
+
+/** The admission table: what becomes of a command while an operation runs. No switch has a default, so a missing pair does not compile. */
+public enum Admission {
+    /** The command is decided on its own preconditions. */
+    ALLOWED,
+    /** Refused with {@code operation-in-progress}. */
+    BUSY,
+    /** Refused with {@code not-ready}. */
+    NOT_READY,
+    /** The operation ends if the command is accepted. */
+    SUPERSEDES,
+    /** The command is an exit in some phases of the operation, which answers it. */
+    BY_PHASE;
+
+    /** The columns of the table. */
+    public enum Stage {
+        /** Excludes nothing. */
+        WAITING,
+        /** A bootstrap, a failover or a switchover. */
+        LEADER_CHANGE,
+        RESTART_OR_REINIT,
+        /** It can be taken again, so it gives way. */
+        BACKUP,
+        /** Any change of the primary makes it void. */
+        RESTORE,
+        INSTANCE_REMOVAL,
+        /** Work that goes through the members while the cluster fails over as usual. */
+        MEMBER_BY_MEMBER,
+        ROTATION,
+        /** An adoption or a release during which nothing fails over. */
+        HANDOVER,
+        /** An adoption that has turned on automatic failover ahead of its end. */
+        ADOPTION_CLEANUP,
+        /** A major upgrade that is about to stop the cluster. */
+        REHEARSAL,
+        /** Only this operation decides which server is primary. */
+        OFFLINE,
+        /** The cluster serves again, and a major upgrade is still at work. */
+        AFTER_UPGRADE,
+        /** It waits for the operator, or for members to clean up. */
+        UPGRADE_ENDED,
+        OUTDATED_JOURNAL,
+        CLUSTER_REMOVAL
+    }
+
+    /**
+     * The verdict.
+     *
+     * @param there whether the command is for an instance that the operation occupies
+     */
+    public static Admission of(Requested requested, Stage stage, boolean there) {
+        return switch (stage) {
+            case WAITING -> ALLOWED;
+            case LEADER_CHANGE -> duringLeaderChange(requested);
+            case RESTART_OR_REINIT -> duringRestartOrReinit(requested, there);
+            case BACKUP -> duringBackup(requested, there);
+            case RESTORE -> duringRestore(requested, there);
+            case INSTANCE_REMOVAL -> duringInstanceRemoval(requested, there);
+            case MEMBER_BY_MEMBER -> duringMemberByMember(requested);
+            case ROTATION -> duringRotation(requested);
+            case HANDOVER -> duringHandover(requested);
+            case ADOPTION_CLEANUP -> duringAdoptionCleanup(requested);
+            case REHEARSAL -> duringRehearsal(requested);
+            case OFFLINE -> duringOffline(requested);
+            case AFTER_UPGRADE -> duringAfterUpgrade(requested, there);
+            case UPGRADE_ENDED -> duringUpgradeEnded(requested, there);
+            case OUTDATED_JOURNAL -> duringOutdatedJournal(requested);
+            case CLUSTER_REMOVAL -> duringClusterRemoval(requested);
+        };
+    }
+
+    private static Admission duringLeaderChange(Requested requested) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, SWITCHOVER, FAILOVER -> BUSY;
+            case RESTART_OR_REINIT, REMOVE_INSTANCE, BACKUP, RESTORE -> BUSY;
+            case UPGRADE, ROTATE -> NOT_READY;
+            case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, PAUSE, RESUME -> ALLOWED;
+            case NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
+        };
+    }
+
+    private static Admission duringRestartOrReinit(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case RESTART_OR_REINIT, BACKUP, RESTORE -> there ? BUSY : ALLOWED;
+            case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
+            case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringBackup(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case BACKUP, RESTORE -> there ? BUSY : ALLOWED;
+            case REMOVE_INSTANCE, RESTART_OR_REINIT -> there ? SUPERSEDES : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
+            case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringRestore(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, SWITCHOVER, RESTORE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case RESTART_OR_REINIT, BACKUP -> there ? BUSY : ALLOWED;
+            case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, FAILOVER, PAUSE -> ALLOWED;
+            case RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringInstanceRemoval(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case RESTART_OR_REINIT, BACKUP, RESTORE, REMOVE_INSTANCE -> there ? BUSY : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
+            case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringMemberByMember(Requested requested) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
+            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringRotation(Requested requested) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, ROTATE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
+            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, RESTORE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringHandover(Requested requested) {
+        return switch (requested) {
+            case ABORT -> ALLOWED;
+            case RELEASE, RESUME, REMOVE_CLUSTER, FAILOVER -> BY_PHASE;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, PAUSE -> BUSY;
+            case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, UPGRADE -> BUSY;
+            case UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> BUSY;
+        };
+    }
+
+    private static Admission duringAdoptionCleanup(Requested requested) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, UPGRADE -> BUSY;
+            case REMOVE_CLUSTER -> SUPERSEDES;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
+            case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case BACKUP, RESTORE, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringRehearsal(Requested requested) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, UPGRADE -> BUSY;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
+            case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringOffline(Requested requested) {
+        return switch (requested) {
+            case ABORT, REMOVE_CLUSTER, UPGRADE_DECISION -> ALLOWED;
+            case FAILOVER -> BY_PHASE;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, RELEASE, SWITCHOVER -> BUSY;
+            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> BUSY;
+            case DUE, UPGRADE, BACKUP, RESTORE, ROTATE -> BUSY;
+        };
+    }
+
+    private static Admission duringAfterUpgrade(Requested requested, boolean there) {
+        return switch (requested) {
+            case RELEASE, UPGRADE -> BUSY;
+            case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
+            case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
+            case DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringUpgradeEnded(Requested requested, boolean there) {
+        return switch (requested) {
+            case RELEASE -> BUSY;
+            case UPGRADE -> NOT_READY;
+            case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
+            case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
+            case DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringOutdatedJournal(Requested requested) {
+        return switch (requested) {
+            case ABORT, APPLY, ADOPT -> ALLOWED;
+            case REMOVE_CLUSTER -> BY_PHASE;
+            case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER, PAUSE -> NOT_READY;
+            case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
+            case UPGRADE, UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> NOT_READY;
+        };
+    }
+
+    private static Admission duringClusterRemoval(Requested requested) {
+        return switch (requested) {
+            case ABORT, ADOPT -> ALLOWED;
+            case REMOVE_CLUSTER -> BY_PHASE;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER -> NOT_READY;
+            case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> NOT_READY;
+            case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> NOT_READY;
+        };
+    }
+}

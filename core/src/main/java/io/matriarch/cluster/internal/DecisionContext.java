@@ -1,0 +1,60 @@
+package io.matriarch.cluster.internal;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** What every decision about a cluster is a function of. */
+public record DecisionContext(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+
+    /** For decisions that are only looked at. */
+    public static DecisionContext preview(ClusterState state, Observations seen, Instant now) {
+        return new DecisionContext(state, seen, now, () -> new OperationId("preview"));
+    }
+
+    public Timings timings() {
+        return Timings.of(state.settings());
+    }
+
+    /** The time without an orchestrator does not count. */
+    public Instant deadline(Instant since, Duration limit) {
+        return Collections.max(List.of(since, seen.startedAt())).plus(limit);
+    }
+
+    public boolean hasLasted(Instant since, Duration limit) {
+        return !now.isBefore(deadline(since, limit));
+    }
+
+    /** Whether its agent is no longer waited for. That fences nothing. An orchestrator that has just started waits longer. */
+    public boolean isLost(InstanceId id) {
+        var ttl = timings().lease().ttl();
+        return isUnreachableFor(id, seen.node(id).report().isPresent() ? ttl : ttl.multipliedBy(3));
+    }
+
+    public boolean isUnreachableFor(InstanceId id, Duration time) {
+        var node = seen.node(id);
+        return !node.isAttached() && !now.isBefore(node.contact().since().plus(time));
+    }
+
+    /** Whether the primary's agent says that it runs as primary under the leader key. Its commits may wait for a standby. */
+    public boolean primaryServes() {
+        return state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).word())
+                .filter(AgentReport::servesWrites)
+                .isPresent();
+    }
+
+    /** The members for which {@code which} holds, in the order of their names. */
+    public List<InstanceId> members(Predicate<InstanceId> which) {
+        return state.instances().keySet().stream().filter(which).toList();
+    }
+}

@@ -1,0 +1,65 @@
+package io.matriarch.cluster.internal;
+
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
+
+/** The rows of the admission table. */
+public enum Requested {
+    APPLY,
+    ADD_INSTANCE,
+    REMOVE_INSTANCE,
+    REMOVE_CLUSTER,
+    ADOPT,
+    RELEASE,
+    SWITCHOVER,
+    FAILOVER,
+    PAUSE,
+    HANDS_OFF,
+    RESUME,
+    RESTART_OR_REINIT,
+    ROLLING_RESTART,
+    /** Stops and starts nothing: a reload, a change of the schedule, the end of a rolling restart, a recorded refusal. */
+    NOTE,
+    /** A scheduled operation has come due. Its command is admitted as well. */
+    DUE,
+    ABORT,
+    UPGRADE,
+    /** The confirmation or the rollback of a major upgrade. */
+    UPGRADE_DECISION,
+    BACKUP,
+    RESTORE,
+    ROTATE;
+
+    public static Requested of(ClusterCommand command) {
+        return switch (command) {
+            case ClusterCommand.Apply _ -> APPLY;
+            case ClusterCommand.AddInstance _ -> ADD_INSTANCE;
+            case ClusterCommand.RemoveInstance _ -> REMOVE_INSTANCE;
+            case ClusterCommand.RemoveCluster _ -> REMOVE_CLUSTER;
+            case ClusterCommand.Adopt _ -> ADOPT;
+            case ClusterCommand.Release _ -> RELEASE;
+            case ClusterCommand.Switchover _ -> SWITCHOVER;
+            case ClusterCommand.Failover _ -> FAILOVER;
+            case ClusterCommand.Pause pause -> pause.handsOff().orElse(false) ? HANDS_OFF : PAUSE;
+            case ClusterCommand.Resume _ -> RESUME;
+            case ClusterCommand.Restart _, ClusterCommand.Reinit _ -> RESTART_OR_REINIT;
+            case ClusterCommand.Maintain maintain -> maintain.due().isPresent() ? NOTE : of(maintain.what());
+            case ClusterCommand.CancelSchedule _, ClusterCommand.AbortRestart _, ClusterCommand.Unsupported _ -> NOTE;
+            case ClusterCommand.Abort _ -> ABORT;
+            case ClusterCommand.UpgradeMajor upgrade ->
+                upgrade.request() instanceof UpgradeRequest.Start ? UPGRADE : UPGRADE_DECISION;
+            case ClusterCommand.Backup _ -> BACKUP;
+            case ClusterCommand.Restore _ -> RESTORE;
+            case ClusterCommand.Rotate _ -> ROTATE;
+        };
+    }
+
+    /** A switchover or a restart whose conditions hold is decided, and admitted, as a command of its own. */
+    private static Requested of(Maintenance what) {
+        return switch (what) {
+            case Maintenance.RollingRestart _ -> ROLLING_RESTART;
+            case Maintenance.Switchover _, Maintenance.Restart _, Maintenance.Reload _ -> NOTE;
+        };
+    }
+}
