@@ -38,6 +38,14 @@ groups:
           summary: "{{ $labels.ins }} keeps its data: it has WAL that the primary lacks and that no decision gave up"
           description: "Run `matriarch list {{ $labels.cls }}` for the range, and for the commands that promote or discard that copy."
 
+      - alert: OperationOverdue
+        expr: max by (cls, kind) (matriarch_operation_overdue) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "An operation of {{ $labels.cls }} ({{ $labels.kind }}) is past its deadline"
+          description: "Run `matriarch operations {{ $labels.cls }}` for what it waits for, and for the commands that end it."
+
       - alert: StorageDamaged
         expr: max by (cls, ins) (max_over_time(matriarch_instance_damaged[10m])) > 0
         labels: { severity: warning }

@@ -117,6 +117,8 @@ public final class Main implements Runnable {
             new RestartCommand(shell),
             new UpgradeCommand(shell),
             ScheduleCommand.withSubcommands(shell),
+            new OperationsCommand(shell),
+            new AbortCommand(shell),
             new ReinitCommand(shell),
             new RotateCommand(shell),
             new BackupCommand(shell),

@@ -25,6 +25,7 @@ record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, boolean
     }
 
     void plan(AnswerBody answer) {
+        answer.warning().ifPresent(warning -> shell.warn("matriarch: warning: " + warning));
         if (json || answer.events().isEmpty()) {
             print(answer, "dry-run");
             return;

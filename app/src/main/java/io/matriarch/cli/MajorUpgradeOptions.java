@@ -89,7 +89,8 @@ final class MajorUpgradeOptions {
                     "--fallback, --no-fallback and --drop-slots cannot be used with --confirm or --rollback");
         }
         if (rollback && !yes && !dryRun) {
-            throw CliFailure.usage("--rollback discards all writes since the upgrade; confirm with --yes");
+            throw CliFailure.usage(
+                    "--rollback discards all writes since the upgrade; confirm with --yes, or use `matriarch abort`, which loses no commit");
         }
         return server.post(
                 path + (confirm ? "/confirm" : "/rollback"), new DryRunRequest(Optional.of(dryRun)), AnswerBody.class);

@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,10 @@ abstract class OperationCommand extends ChangeCommand {
             return ExitCode.DONE;
         }
         var answer = begin(server);
+        answer.warning().ifPresent(warning -> shell().warn("matriarch: warning: " + warning));
         var story = new OperationStory(
-                server, output().map(MaintenanceOutput::progress).orElse(shell()));
+                        server, output().map(MaintenanceOutput::progress).orElse(shell()))
+                .endingAnyhow(this::onlyHasToEnd);
         var parting = "the operation continues on the server; see matriarch events " + cluster();
         var exitCode = noWait
                 ? story.begin(answer)
@@ -59,6 +62,11 @@ abstract class OperationCommand extends ChangeCommand {
     /** How long it is waited for when nobody says so. */
     Duration patience() {
         return Duration.ofMinutes(2);
+    }
+
+    /** Whether the failure of that operation is what the command was for. */
+    boolean onlyHasToEnd(OperationId followed) {
+        return false;
     }
 
     abstract AnswerBody begin(ServerClient server);

@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Tells what happens from the moment a command was accepted until its operation has ended, with the time since. */
 final class OperationStory {
@@ -25,11 +27,18 @@ final class OperationStory {
     private final Shell shell;
     private final EventPrinter printer;
     private final List<JsonNode> told = new ArrayList<>();
+    private Predicate<OperationId> mayFail = _ -> false;
 
     OperationStory(ServerClient server, Shell shell) {
         this.server = server;
         this.shell = shell;
         this.printer = new EventPrinter(shell);
+    }
+
+    /** Any end of these operations counts as a success. */
+    OperationStory endingAnyhow(Predicate<OperationId> which) {
+        mayFail = which;
+        return this;
     }
 
     /** Tells what the command itself has done and returns what to exit with. */
@@ -54,6 +63,12 @@ final class OperationStory {
         begin(answer);
         var started = first(answer);
         var operation = new OperationId(answer.operation().get());
+        var atOnce = answer.events().stream()
+                .flatMap(event -> endOf(operation, event).stream())
+                .findFirst();
+        if (atOnce.isPresent()) {
+            return exitCode(atOnce.get());
+        }
         var patience = new Patience(shell);
         var giveUpAt = shell.deadline(timeout);
         var next = answer.sequence() + 1;
@@ -62,7 +77,7 @@ final class OperationStory {
             var page = patience.ask(() -> server.get(path, EventsBody.class));
             for (var event : page.events()) {
                 tell(started, event);
-                var end = EventBody.read(event).flatMap(known -> OperationEnd.of(operation, known));
+                var end = endOf(operation, event);
                 if (end.isPresent()) {
                     return exitCode(end.get());
                 }
@@ -78,6 +93,12 @@ final class OperationStory {
     /** {@code answer} with all events that have been printed. */
     AnswerBody soFar(AnswerBody answer) {
         return new AnswerBody(answer.operation(), answer.sequence(), List.copyOf(told));
+    }
+
+    private Optional<OperationEnd> endOf(OperationId operation, JsonNode event) {
+        return EventBody.read(event)
+                .flatMap(known -> OperationEnd.of(operation, known))
+                .map(end -> mayFail.test(operation) ? new OperationEnd.Done() : end);
     }
 
     private static int exitCode(OperationEnd end) {

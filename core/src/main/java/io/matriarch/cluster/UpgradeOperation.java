@@ -181,7 +181,9 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
             case ABORTING -> offline().forceAbort();
             case ROLLING_BACK, RESTARTING -> isRollingBack() ? rollback().force() : Optional.empty();
             case STARTING, ANALYZING, EXTENSIONS, BACKUP, UNCONFIRMED, CONFIRMING ->
-                rollback().obstacle().isEmpty() ? Optional.of(rollback().start()) : Optional.empty();
+                abort().isEmpty() && rollback().obstacle().isEmpty()
+                        ? Optional.of(rollback().start())
+                        : Optional.empty();
             case CLOSING -> removingStuckMembers();
         };
     }

@@ -10,9 +10,10 @@ import java.util.Optional;
  * A period in which the primary failed, was suspected to have, or was changed or restarted on purpose.
  *
  * @param id the sequence number of its first event
- * @param kind {@code failure}, {@code manual-failover}, {@code switchover}, {@code restart}, {@code restore} or {@code promotion}
+ * @param kind {@code failure}, {@code manual-failover}, {@code switchover}, {@code restart}, {@code restore}, {@code promotion},
+ *     {@code upgrade}, {@code rollback} or {@code commit-wait}
  * @param outcome {@code in-progress}, {@code failed-over}, {@code switched-over}, {@code restarted}, {@code recovered}, {@code restored},
- *     {@code promoted}, {@code aborted}, or {@code interrupted} by a removal or an adoption
+ *     {@code promoted}, {@code upgraded}, {@code rolled-back}, {@code aborted}, or {@code interrupted} by a removal or an adoption
  * @param newPrimary absent unless another instance became primary
  * @param decidedBy {@code orchestrator}, or the instances whose agents decided
  * @param requested by whom and why, where a command began or decided it

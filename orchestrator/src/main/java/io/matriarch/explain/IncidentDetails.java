@@ -9,6 +9,7 @@ import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.evidence.DecisionInputs;
@@ -135,6 +136,8 @@ final class IncidentDetails {
                     case FailoverStarted e
                     when events.isOpen() && !e.to().equals(events.oldPrimary()) ->
                         "The failover to %s is in progress.".formatted(e.to());
+                    case MajorUpgradeAdvanced e
+                    when e.phase().isOffline() -> "The major upgrade chooses the primary: %s.".formatted(e.summary());
                     case RevocationStarted _ when events.isOpen() -> "The synchronous standbys are being detached.";
                     default -> null;
                 });
@@ -175,6 +178,7 @@ final class IncidentDetails {
                     .formatted(old));
         }
         var mayHaveDiverged = events.newPrimary().isPresent()
+                && UpgradeIncident.lastStart(events).isEmpty()
                 && !incident.loss().atMostBytes().equals(Optional.of(0L));
         if (mayHaveDiverged
                 && !events.quarantine().containsKey(old)
@@ -186,8 +190,8 @@ final class IncidentDetails {
                             : "%s rejoined and reported no quarantined WAL: it needed no rewind, was rebuilt, or had an agent of an earlier release."
                                     .formatted(old));
         }
-        if (events.isOpen() && !events.events(FailoverRefused.class).isEmpty()) {
-            notes.add("`matriarch failover %s --force --dry-run` shows what a forced failover would lose."
+        if (events.isOpen()) {
+            notes.add("`matriarch operations %s` lists the commands that are accepted now, and what each would lose."
                     .formatted(events.before().name()));
         }
         return notes;

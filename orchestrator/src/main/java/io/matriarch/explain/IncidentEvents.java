@@ -1,19 +1,27 @@
 package io.matriarch.explain;
 
+import io.matriarch.failover.Timings;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceHealthChanged;
+import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
@@ -26,6 +34,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +55,10 @@ final class IncidentEvents {
         SWITCHOVER,
         RESTART,
         RESTORE,
-        PROMOTION;
+        PROMOTION,
+        UPGRADE,
+        ROLLBACK,
+        COMMIT_WAIT;
 
         static Optional<Kind> begunBy(ClusterEvent event, ClusterState before) {
             return Optional.ofNullable(
@@ -62,6 +74,13 @@ final class IncidentEvents {
                         case FailoverStarted e -> isRequested(e.evidence()) ? MANUAL_FAILOVER : FAILURE;
                         case SwitchoverStarted _ -> SWITCHOVER;
                         case PromotionStarted _ -> PROMOTION;
+                        case MajorUpgradeAdvanced e when e.phase() == UpgradePhase.STOPPING -> UPGRADE;
+                        case MajorUpgradeAdvanced e when e.phase() == UpgradePhase.ROLLING_BACK -> ROLLBACK;
+                        case InstanceHealthChanged e
+                        when before.isLedBy(e.instance())
+                                && e.ailment()
+                                        .filter(AgentReport.Ailment.COMMITS_WAIT::isRecordedAs)
+                                        .isPresent() -> COMMIT_WAIT;
                         case InstanceTaskStarted e
                         when e.kind() == TaskKind.RESTART && before.isLedBy(e.instance()) -> RESTART;
                         default -> null;
@@ -83,6 +102,7 @@ final class IncidentEvents {
     private Optional<Step> rejoin = Optional.empty();
     private InstanceId primary;
     private boolean open = true;
+    private Optional<Instant> end = Optional.empty();
 
     /** @param before the state before its first event, with a leader */
     IncidentEvents(Kind kind, ClusterState before) {
@@ -97,7 +117,33 @@ final class IncidentEvents {
         primary = after.leader().map(Leadership::instance).orElse(primary);
         reliedOn = after.leader().flatMap(Leadership::begins);
         timeline = after.leader().map(Leadership::timeline).orElse(timeline);
-        open = !isInterrupted() && !isSettled(after);
+        open = !isInterrupted() && !(isSettled(after) && acknowledges(after));
+    }
+
+    void endAt(Instant at) {
+        open = false;
+        end = Optional.of(at);
+    }
+
+    /** A primary that a major upgrade has started has no standby yet. */
+    private boolean acknowledges(ClusterState state) {
+        if (kind == Kind.COMMIT_WAIT) {
+            return state.standbys().isEmpty()
+                    || (last().event() instanceof InstanceJoined joined
+                            && state.standbys().standbys().contains(joined.instance()))
+                    || state.instance(oldPrimary())
+                            .flatMap(InstanceState::ailment)
+                            .filter(AgentReport.Ailment.COMMITS_WAIT::isRecordedAs)
+                            .isEmpty();
+        }
+        var joined = state.instances().values().stream()
+                .filter(instance -> instance.membership() == Membership.JOINED)
+                .map(InstanceState::id)
+                .toList();
+        return !MajorUpgrade.isOffline(state)
+                && (UpgradeIncident.lastStart(this).isEmpty()
+                        || last().event() instanceof FailoverCompleted
+                        || state.standbys().count(joined) >= state.standbys().acknowledgements());
     }
 
     /** An aborted change leaves a higher epoch behind, in which the primary has yet to be confirmed. */
@@ -225,7 +271,8 @@ final class IncidentEvents {
     }
 
     Instant endOr(Instant now) {
-        return Collections.max(List.of(startedAt(), open ? now : last().event().at()));
+        return Collections.max(
+                List.of(startedAt(), open ? now : end.orElse(last().event().at())));
     }
 
     Duration distanceTo(Instant time, Instant now) {
@@ -249,6 +296,11 @@ final class IncidentEvents {
                     case FailoverStarted e
                     when e.restored().isPresent() || !e.from().equals(Optional.of(e.to())) -> e.failedAt();
                     case SwitchoverPrepared e -> e.at();
+                    case MajorUpgradeAdvanced e when e.phase().isOffline() -> e.at();
+                    // The wait is recorded once it has lasted that long.
+                    case InstanceHealthChanged e
+                    when step.equals(first()) ->
+                        e.at().minus(Timings.of(before.settings()).tolerance());
                     case SwitchoverLeaderStopped _
                     when events(SwitchoverPrepared.class).isEmpty() ->
                         first().event().at();

@@ -1,5 +1,6 @@
 package io.matriarch.explain;
 
+import io.matriarch.explain.internal.OperationRequests;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.AgentDecisionsImported;
@@ -12,6 +13,7 @@ import io.matriarch.protocol.event.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.text.Amounts;
 import java.time.Instant;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +31,7 @@ public final class IncidentLog {
 
     private final List<IncidentEvents> incidents = new ArrayList<>();
     private final SortedMap<InstanceId, IncidentEvents> keeping = new TreeMap<>();
+    private final OperationRequests requests = new OperationRequests();
     private ClusterState state;
     private long sequence;
     private Optional<Instant> managedSince = Optional.empty();
@@ -44,6 +48,11 @@ public final class IncidentLog {
         return sequence;
     }
 
+    /** The commands that have started the operations that run. */
+    public Map<OperationId, OperationRequests.Request> requests() {
+        return requests.all();
+    }
+
     /** Adds the next event of the journal. */
     public void add(EventLog.Entry entry) {
         var event = entry.event();
@@ -57,6 +66,11 @@ public final class IncidentLog {
         var before = state;
         state = state.evolve(event);
         noteLifecycle(event);
+        requests.add(entry, before, state);
+        // The failure or the operation that follows a wait for standbys is an incident of its own.
+        open().filter(incident -> incident.kind() == IncidentEvents.Kind.COMMIT_WAIT
+                        && IncidentEvents.Kind.begunBy(event, before).isPresent())
+                .ifPresent(incident -> incident.endAt(event.at()));
         if (open().isEmpty() && before.leader().isPresent()) {
             IncidentEvents.Kind.begunBy(event, before)
                     .ifPresent(kind -> incidents.add(new IncidentEvents(kind, before)));

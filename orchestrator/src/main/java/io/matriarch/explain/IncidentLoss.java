@@ -27,6 +27,10 @@ final class IncidentLoss {
     private IncidentLoss() {}
 
     static Incident.Loss of(IncidentEvents events) {
+        var ofUpgrade = UpgradeIncident.loss(events);
+        if (ofUpgrade.isPresent()) {
+            return ofUpgrade.get();
+        }
         if (events.kind() == IncidentEvents.Kind.RESTORE) {
             return unknown("everything after the recovery target was discarded on purpose");
         }

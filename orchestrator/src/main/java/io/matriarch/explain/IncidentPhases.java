@@ -4,10 +4,12 @@ import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -103,6 +105,13 @@ final class IncidentPhases {
                         new Mark(at, PROMOTE, "attempt to promote %s, which was aborted".formatted(e.to()));
                     case FailoverStarted e ->
                         new Mark(at, PROMOTE, "until %s held the leader key and was primary".formatted(e.to()));
+                    case MajorUpgradeAdvanced e
+                    when e.phase().isOffline() -> new Mark(at, Figures.word(e.phase()), e.summary());
+                    case MajorUpgradeAdvanced e
+                    when e.primary().isPresent() -> new Mark(at, "first-write", "until a synchronous standby streamed");
+                    case InstanceHealthChanged _
+                    when step.equals(events.first()) ->
+                        new Mark(events.startedAt(), WAIT, "until a synchronous standby streamed");
                     case PromotionStarted e -> new Mark(at, PROMOTE, "until %s was primary".formatted(e.leader()));
                     case LeaderPromoted e ->
                         new Mark(at, "first-write", "until %s acknowledged a write".formatted(e.leader()));

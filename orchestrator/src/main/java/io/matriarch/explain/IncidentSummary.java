@@ -10,6 +10,7 @@ import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
@@ -60,10 +61,15 @@ final class IncidentSummary {
         if (events.isInterrupted()) {
             return "interrupted";
         }
+        if (UpgradeIncident.isRolledBack(events)) {
+            return "rolled-back";
+        }
         var replaced = events.newPrimary().isPresent();
         var unaborted = events.events(FailoverAbandoned.class).isEmpty();
         return switch (events.kind()) {
             case RESTORE -> unaborted ? "restored" : replaced ? "failed-over" : "aborted";
+            case UPGRADE -> replaced ? "failed-over" : UpgradeIncident.isUpgraded(events) ? "upgraded" : "aborted";
+            case COMMIT_WAIT -> "recovered";
             case PROMOTION -> replaced ? "failed-over" : "promoted";
             case SWITCHOVER ->
                 !replaced
@@ -71,7 +77,7 @@ final class IncidentSummary {
                         : unaborted && events.events(SwitchoverAbandoned.class).isEmpty()
                                 ? "switched-over"
                                 : "failed-over";
-            case MANUAL_FAILOVER -> replaced ? "failed-over" : "aborted";
+            case MANUAL_FAILOVER, ROLLBACK -> replaced ? "failed-over" : "aborted";
             case RESTART ->
                 replaced
                         ? "failed-over"
@@ -92,25 +98,34 @@ final class IncidentSummary {
             case SWITCHOVER -> "switchover from " + old;
             case RESTART -> "planned restart of " + old;
             case RESTORE -> "point-in-time recovery";
+            case UPGRADE -> "major upgrade on " + old;
+            case ROLLBACK -> "rollback of the major upgrade";
+            case COMMIT_WAIT -> "commits on %s waited for a synchronous standby".formatted(old);
             case PROMOTION -> "promotion of the standby leader " + old;
         };
         return switch (outcome) {
             case "in-progress" -> what + ", not resolved yet";
             case "interrupted" -> what + ", whose end is not in the journal";
             case "aborted" -> "%s was aborted; %s remains primary".formatted(what, old);
-            case "recovered" -> "%s was suspected and recovered; no failover".formatted(old);
+            case "recovered" ->
+                events.kind() == IncidentEvents.Kind.COMMIT_WAIT
+                        ? what
+                        : "%s was suspected and recovered; no failover".formatted(old);
             case "restarted" ->
                 events.kind() == IncidentEvents.Kind.RESTART
                         ? what
                         : "%s crashed and was restarted in place; no failover".formatted(old);
             case "restored" -> "%s: %s is primary with the restored data".formatted(what, next);
-            case "promoted" -> what;
+            case "promoted", "upgraded" -> what;
+            case "rolled-back" ->
+                (events.kind() == IncidentEvents.Kind.ROLLBACK ? "%s to %s" : "%s ended in a rollback to %s")
+                        .formatted(what, next);
             case "switched-over" -> "%s to %s".formatted(what, next);
             default ->
                 switch (events.kind()) {
                     case FAILURE -> "failover from %s to %s".formatted(old, next);
                     case MANUAL_FAILOVER -> "%s to %s".formatted(what, next);
-                    case SWITCHOVER, RESTART, RESTORE, PROMOTION ->
+                    case SWITCHOVER, RESTART, RESTORE, PROMOTION, UPGRADE, ROLLBACK, COMMIT_WAIT ->
                         "%s ended in a failover to %s".formatted(what, next);
                 };
         };
@@ -134,7 +149,9 @@ final class IncidentSummary {
         return new Incident.Outage(
                 start,
                 Figures.seconds(length),
-                events.steps().stream().map(Step::event).anyMatch(IncidentSummary::showsAnOutage) || start.isEmpty(),
+                events.steps().stream().map(Step::event).anyMatch(IncidentSummary::showsAnOutage)
+                        || start.isEmpty()
+                        || events.kind() == IncidentEvents.Kind.COMMIT_WAIT,
                 length.compareTo(events.before().settings().rto()) <= 0);
     }
 
@@ -149,6 +166,7 @@ final class IncidentSummary {
                     LeaderRestartOrdered _,
                     SwitchoverPrepared _,
                     SwitchoverLeaderStopped _ -> true;
+            case MajorUpgradeAdvanced e -> e.phase().isOffline();
             case InstanceTaskStarted e -> e.kind() == TaskKind.RESTART;
             default -> false;
         };

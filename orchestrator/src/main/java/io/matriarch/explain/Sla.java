@@ -82,6 +82,8 @@ public record Sla(
     }
 
     private static boolean isPlanned(Incident incident) {
-        return !incident.kind().equals("failure") && !incident.outcome().equals("failed-over");
+        return !incident.kind().equals("failure")
+                && !incident.kind().equals("commit-wait")
+                && !incident.outcome().equals("failed-over");
     }
 }

@@ -75,7 +75,9 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new EventResource(journal, new EventStream(ports.feed(), HEARTBEAT), ports.clock()).routes());
         routes.addAll(new AuditResource(ports.gateway(), journal).routes());
         routes.addAll(new DetailResource(ports.gateway(), journal).routes());
-        routes.addAll(new IncidentResource(new IncidentLogs(journal), ports.clock()).routes());
+        var logs = new IncidentLogs(journal);
+        routes.addAll(new IncidentResource(logs, ports.clock()).routes());
+        routes.addAll(new OperationResource(ports.gateway(), logs, ports.clock()).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(new CaResource(ports.tls()).routes());
         routes.addAll(backups.routes());

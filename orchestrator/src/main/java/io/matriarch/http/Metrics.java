@@ -49,6 +49,7 @@ final class Metrics implements AutoCloseable {
     private final MultiGauge outages;
     private final RiskMetrics risks = new RiskMetrics(registry);
     private final StorageMetrics storage = new StorageMetrics(registry);
+    private final OperationMetrics operations = new OperationMetrics(registry);
     private volatile int clusters;
 
     Metrics(ClusterGateway gateway, EventLog log, ExecutorService blocking) {
@@ -123,6 +124,7 @@ final class Metrics implements AutoCloseable {
         outages.register(outageRows, true);
         risks.show(views);
         storage.show(views);
+        operations.show(views);
         return registry.scrape(EXPOSITION);
     }
 

@@ -1,0 +1,77 @@
+package io.matriarch.http.wire.internal;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.cluster.internal.OperationStatus;
+import io.matriarch.explain.internal.OperationRequests;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The operations that run (docs/operations.md). */
+public record OperationsBody(List<Running> operations) {
+
+    /** The schema {@code RunningOperation} of openapi.json. */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Running(
+            String cluster,
+            String id,
+            String kind,
+            String description,
+            String phase,
+            Instant since,
+            long ageSeconds,
+            Optional<String> requestedBy,
+            String waitsFor,
+            Instant deadline,
+            String atDeadline,
+            boolean overdue,
+            List<Exit> exits) {
+
+        /** Its age counts from its request, or else from the start of its phase. */
+        public static Running of(
+                ClusterName cluster,
+                OperationStatus status,
+                Map<OperationId, OperationRequests.Request> requests,
+                Instant now) {
+            var progress = status.progress();
+            var request = Optional.ofNullable(requests.get(status.id()));
+            var age =
+                    Duration.between(request.map(OperationRequests.Request::at).orElse(progress.since()), now);
+            var exits = status.exits().stream()
+                    .map(exit -> new Exit(
+                            exit.line(),
+                            exit.loses(),
+                            exit.command() instanceof ClusterCommand.Abort abort
+                                    ? Optional.of(new AbortRequest(abort.operation(), Optional.of(abort.force())))
+                                    : Optional.empty()))
+                    .toList();
+            return new Running(
+                    cluster.value(),
+                    status.id().value(),
+                    status.kind(),
+                    status.title(),
+                    progress.phase(),
+                    progress.since(),
+                    Math.max(0, age.toSeconds()),
+                    request.map(known -> known.by().caller()),
+                    progress.waitsFor(),
+                    progress.deadline(),
+                    progress.atDeadline(),
+                    status.overdue(),
+                    exits);
+        }
+    }
+
+    /**
+     * A command that ends an operation.
+     *
+     * @param abort its request, if it is an abort
+     */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Exit(String command, String loses, Optional<AbortRequest> abort) {}
+}
