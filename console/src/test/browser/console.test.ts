@@ -198,6 +198,17 @@ const steps: Record<string, () => Promise<void>> = {
     await button("Cancel").click();
   },
 
+  async "an operation shows its deadline, and is aborted by button"() {
+    await demo.api(`${CLUSTER}/schedules/switchover`, { at: "+90min" });
+    const card = page.getByRole("region", { name: "Operations" });
+    await card.getByText("then it is skipped").waitFor();
+    await inspect("operations");
+    await button("Abort").click();
+    await confirm("abort");
+    await card.waitFor({ state: "detached" });
+    assert.deepEqual(await demo.api(`${CLUSTER}/schedules`), []);
+  },
+
   async "a viewer cannot act, and is asked for a token once its own is revoked"() {
     const { token } = await demo.api<{ token: string }>("tokens", { name: "vera", role: "viewer" });
     const viewer = await open(CLUSTER);

@@ -60,7 +60,7 @@ function Confirmation({
   });
   const changed = cluster.sequence !== reviewed.sequence;
   const previewed = !action.dryRun || (preview.data?.accepted && !preview.error);
-  const confirmed = !action.destructive || typed === action.instance;
+  const confirmed = !action.destructive || typed === (action.instance ?? cluster.name);
 
   const submit = async (event: React.FormEvent) => {
     event.preventDefault();
@@ -69,7 +69,7 @@ function Confirmation({
     const route = action.route.replace("{id}", encodeURIComponent(action.instance ?? ""));
     // Names the previewed candidate, since the most advanced replica can change without an event.
     const target = preview.data?.decision.target;
-    const body = action.choice && target ? { [action.choice.field]: target } : fields;
+    const body = action.choice && target ? { [action.choice.field]: target } : (action.body ?? fields);
     try {
       onAccepted(await post(clusterPath(cluster.name, route, { reason: reason.trim() }), body, reviewed.sequence));
     } catch (failure) {
@@ -110,7 +110,7 @@ function Confirmation({
       </label>
       {action.destructive && (
         <label>
-          Type {action.instance} to confirm
+          Type {action.instance ?? cluster.name} to confirm
           <input value={typed} autoComplete="off" onChange={(event) => setTyped(event.target.value)} />
         </label>
       )}
@@ -120,7 +120,7 @@ function Confirmation({
         <button type="button" onClick={onClose}>
           {sending ? "Close" : "Cancel"}
         </button>
-        {(changed || preview.data?.accepted === false) && !sending && (
+        {(changed || preview.data?.accepted === false) && !sending && !action.body && (
           <button type="button" onClick={() => setReviewed(cluster)}>
             Refresh preview
           </button>

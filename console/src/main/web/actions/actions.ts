@@ -1,4 +1,4 @@
-import type { Cluster, EventLine } from "../api/types";
+import type { Cluster, EventLine, OperationExit, RunningOperation } from "../api/types";
 import { toneOf } from "../fleet/health";
 
 /** A command that the console offers. */
@@ -7,6 +7,8 @@ export interface Action {
   /** Below /v1/clusters/{name}, as in openapi.json. */
   route: string;
   instance?: string;
+  /** The fixed fields of the request. */
+  body?: object;
   /** A field of the request that the user chooses; the first option is the default, and "" leaves the field out. */
   choice?: { field: string; label: string; options: (cluster: Cluster) => [value: string, label: string][] };
   /** The route of the server's dry run, if it has one. */
@@ -14,7 +16,7 @@ export interface Action {
   /** What it would do to the cluster as it is. */
   effects: (cluster: Cluster) => string[];
   warnings?: (cluster: Cluster) => string[];
-  /** The user must type the instance's name. */
+  /** The user must type the name of the instance, or else of the cluster. */
   destructive?: boolean;
 }
 
@@ -92,6 +94,14 @@ export const reinit = (instance: string): Action => ({
     `The data directory of ${instance} is replaced with a new base backup. It serves no reads until it has caught up.`,
   ],
   warnings: (cluster) => ifLastReplica(cluster, instance),
+});
+
+export const abort = (operation: RunningOperation, exit: OperationExit): Action => ({
+  label: exit.abort?.force ? "Force" : "Abort",
+  route: "/abort",
+  body: exit.abort,
+  destructive: exit.abort?.force,
+  effects: () => [`This ends ${operation.description}, and loses ${exit.loses}.`],
 });
 
 export type Outcome = "running" | "completed" | "failed" | "unknown";

@@ -90,6 +90,25 @@ export interface EventLine {
   requested?: string;
 }
 
+export interface OperationExit {
+  command: string;
+  loses: string;
+  abort?: { operation: string; force: boolean };
+}
+
+export interface RunningOperation {
+  id: string;
+  description: string;
+  phase: string;
+  ageSeconds: number;
+  requestedBy?: string;
+  waitsFor: string;
+  deadline: string;
+  atDeadline: string;
+  overdue: boolean;
+  exits: OperationExit[];
+}
+
 export interface Answer {
   operation?: string;
   sequence: number;

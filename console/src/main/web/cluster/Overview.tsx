@@ -11,6 +11,7 @@ import { clusterLink } from "../shell/location";
 import { liveNodes } from "./drawing";
 import { type LagSample, WINDOW_SECONDS } from "./lag";
 import { LagPlot } from "./LagPlot";
+import { Operations } from "./Operations";
 import { Backups, PendingRestarts, Services, Slots } from "./panels";
 import { Topology } from "./Topology";
 
@@ -40,6 +41,7 @@ export function Overview({ cluster, samples, button }: Props) {
         </Card>
         <RiskCard cluster={cluster} />
       </div>
+      <Operations cluster={cluster} button={button} />
       <Card title="Instances">
         <Table columns={["Instance", "Role", "State", "Address", "Timeline", "Lag", "Notes", "Actions"]}>
           {cluster.rows.map((row) => (
