@@ -113,4 +113,19 @@ class ArchivingTest {
         assertThat(world.backups).hasSize(1);
         assertThat(failureOf(world, "op-2")).contains("another backup is in progress");
     }
+
+    @Test
+    void aCancelledBackupIsStoppedAndRestoredDataInUseAreKept() {
+        var operation = new OperationId("op-1");
+        var world = leader().told("op-1", 1, Work.BACKUP_FULL)
+                .settles()
+                .told(new ToAgent.Cancel(operation))
+                .settles();
+        assertThat(world.cancelled)
+                .containsExactly(new Action.CancelJob(
+                        operation, Optional.of(world.backups.getFirst().id())));
+
+        var leading = leader().told(new ToAgent.Assign(AgentWorld.lead(2).with(Optional.of(operation))));
+        assertThat(leading.told(new ToAgent.Cancel(operation)).cancelled).isEmpty();
+    }
 }

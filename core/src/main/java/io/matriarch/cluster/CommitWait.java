@@ -22,7 +22,7 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
         var waits = state.isQuorum()
                 && !state.standbys().isEmpty()
                 && ClusterReactions.isCalm(state)
-                && state.handsOff().isEmpty()
+                && !HandoverProgress.suspendsFailover(state)
                 && context.primaryServes();
         return state
                 .leader()
@@ -83,11 +83,12 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
     @Override
     public Optional<Ending> force() {
         return Optional.of(Ending.atOnce(
-                "no commit" + LostHosts.ONE_COPY,
-                new StandbySetChosen(
-                        leader.epoch(),
-                        StandbySet.NONE,
-                        "an operator lets the primary go on without a synchronous standby",
-                        context.now())));
+                        "no commit" + LostHosts.ONE_COPY,
+                        new StandbySetChosen(
+                                leader.epoch(),
+                                StandbySet.NONE,
+                                "an operator lets the primary go on without a synchronous standby",
+                                context.now())))
+                .filter(_ -> context.state().handsOff().isEmpty());
     }
 }

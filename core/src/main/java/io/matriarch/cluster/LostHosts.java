@@ -7,6 +7,7 @@ import io.matriarch.failover.Contact;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Zones;
@@ -14,6 +15,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +94,14 @@ final class LostHosts {
                 Long.MAX_VALUE,
                 false,
                 false);
-        var ranking = CandidateRanking.of(state, state.leader().orElseThrow(), seen, bar);
+        var running = CandidateRanking.of(state, state.leader().orElseThrow(), seen, bar);
+        var ranking = running.best().isPresent()
+                ? running
+                : new CandidateRanking(
+                        running.verdicts().stream()
+                                .map(verdict -> admittingStopped(context, verdict))
+                                .toList(),
+                        running.lastResorts());
         return ranking.best().filter(_ -> isPrimarySilent(context)).map(best -> {
             var reachable = available(context).stream()
                     .filter(id -> seen.node(id).isAttached())
@@ -106,6 +115,34 @@ final class LostHosts {
                     "the commits that %s has not received (%s bytes of WAL are known to be missing)%s"
                             .formatted(best.instance(), best.lagBytes().orElse(0L), warning(context, standbys)));
         });
+    }
+
+    /** A server that an aborted leader change has left stopped is started by the next one only. */
+    private static CandidateVerdict admittingStopped(DecisionContext context, CandidateVerdict verdict) {
+        var state = context.state();
+        var id = verdict.instance();
+        var hasData = context.seen()
+                .node(id)
+                .word()
+                .map(AgentReport::postgres)
+                .filter(server -> server.isStopped()
+                        && server.system().equals(state.system())
+                        && server.position().isPresent())
+                .isPresent();
+        var isFree = state.instance(id)
+                        .filter(member ->
+                                member.spec().mayLead() && member.task().isEmpty())
+                        .isPresent()
+                && state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isEmpty();
+        return hasData && isFree
+                ? new CandidateVerdict(
+                        id,
+                        CandidateVerdict.Verdict.ELIGIBLE,
+                        "stopped, and no standby runs",
+                        verdict.received(),
+                        verdict.timeline(),
+                        verdict.lagBytes())
+                : verdict;
     }
 
     /** Whether that command asks for the promotion that {@code forced} makes. */

@@ -97,14 +97,25 @@ public final class RunningOperations {
         ending(context, operation, operation::abort)
                 .ifPresent(end -> exits.add(new Exit(new ClusterCommand.Abort(id, false), line, end.loses())));
         operation.otherExits().stream()
-                .filter(exit -> ClusterDecider.decide(
-                                context.state(), exit.command(), context.seen(), context.now(), context.ids())
-                        instanceof Decision.Accepted)
+                .filter(exit -> isAccepted(context, exit))
                 .forEach(exits::add);
         ending(context, operation, operation::force)
                 .ifPresent(
                         end -> exits.add(new Exit(new ClusterCommand.Abort(id, true), line + " --force", end.loses())));
+        if (exits.isEmpty() && context.state().handsOff().isPresent()) {
+            Stream.of(new Exit(
+                            new ClusterCommand.Resume(),
+                            "matriarch resume " + context.state().name(),
+                            "nothing; the other exits need the agents to work"))
+                    .filter(exit -> isAccepted(context, exit))
+                    .forEach(exits::add);
+        }
         return exits;
+    }
+
+    private static boolean isAccepted(DecisionContext context, Exit exit) {
+        return ClusterDecider.decide(context.state(), exit.command(), context.seen(), context.now(), context.ids())
+                instanceof Decision.Accepted;
     }
 
     /** What an outdated journal says about other operations may no longer be true. */

@@ -4,15 +4,22 @@ import static io.matriarch.testing.Scene.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.matriarch.explain.internal.OperationRequests;
+import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.serialization.EventJson;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.cluster.LogPosition;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceRebuildStarted;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
@@ -296,5 +303,19 @@ class IncidentLogTest {
         assertThat(log.sla(START.plusSeconds(11), now, now).incidents()).isEmpty();
         assertThat(log.sla(Instant.MIN, START.minusSeconds(1), now).availabilityPercent())
                 .isEmpty();
+    }
+
+    @Test
+    void remembersWhoHasAskedForAnOperation() {
+        var log = Failures.log(Scene.historyOfAWellCluster());
+        var operation = new OperationId("op-1");
+        var alice = new Attribution("alice", Optional.empty(), Optional.empty());
+
+        log.add(new EventLog.Entry(
+                8, new InstanceTaskStarted(operation, Scene.instance(2), TaskKind.REINIT, START), Optional.of(alice)));
+        log.add(new EventLog.Entry(
+                9, new ClusterPaused(START), Optional.of(new Attribution("bob", Optional.empty(), Optional.empty()))));
+
+        assertThat(log.requests()).isEqualTo(Map.of(operation, new OperationRequests.Request(alice, START)));
     }
 }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code adopt} and {@code release} with Debian's Patroni, HAProxy and pgbench. Needs root. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -200,6 +202,67 @@ final class AdoptSystemIT {
         assertThat(cluster.ask(1, "select pg_postmaster_start_time()")).isEqualTo(started);
         assertThat(cluster.ask(1, STANDBYS)).isEqualTo("pg-half-2@2 quorum, pg-half-3@2 quorum");
         succeeds("release", cluster.name());
+        passed = true;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAdoptionThatLosesItsPrimaryPromotesAStandbyAndTakesOverThatHostLater(boolean synchronous) throws Exception {
+        cluster = new ForeignCluster(lab, synchronous ? "pg-lost-sync" : "pg-lost");
+        cluster.startPatroni(host -> "node" + host, true, synchronous);
+        succeeds(
+                "adopt",
+                writeInventory("--patroni", "http://%s:8008".formatted(lab.address(1)))
+                        .toString(),
+                "--no-wait");
+        cluster.ask(1, "insert into writes values ('before')");
+        awaitEvent("starting the agents of the standbys");
+
+        lab.crash(1);
+        if (!synchronous) {
+            lab.await(
+                    "a forced exit",
+                    () -> succeeds("operations", cluster.name()).contains("--force"));
+            assertThat(lab.matriarch("abort", cluster.name()).output())
+                    .contains("cannot be aborted", "these hosts are off: pg-lost-1");
+            succeeds("abort", cluster.name(), "--force");
+        }
+        awaitEvent("adoption completed");
+
+        assertThat(cluster.ask(cluster.awaitPrimary(1), "select count(*) from writes"))
+                .isEqualTo("1");
+        lab.boot(1);
+        assertThat(cluster.awaitPrimary(2)).isNotEqualTo(1);
+        HOSTS.forEach(host -> assertThat(cluster.ask(host, SLOTS)).doesNotContain("node"));
+        succeeds("release", cluster.name());
+        passed = true;
+    }
+
+    @Test
+    void anAdoptionGoesOnWithoutAStandbyAndAForcedReleaseWithoutThePrimary() throws Exception {
+        cluster = new ForeignCluster(lab, "pg-gone");
+        cluster.startPatroni(host -> "node" + host, false, false);
+        succeeds(
+                "adopt",
+                writeInventory("--patroni", "http://%s:8008".formatted(lab.address(1)))
+                        .toString(),
+                "--no-wait");
+        awaitEvent("starting the agents of the standbys");
+        lab.crash(3);
+        awaitEvent("adoption completed");
+        lab.boot(3);
+        assertThat(cluster.awaitPrimary(2)).isEqualTo(1);
+
+        succeeds("release", cluster.name(), "--to-patroni", "--no-wait");
+        awaitEvent("stopping the agents");
+        lab.crash(1);
+        lab.await(
+                "a forced exit",
+                () -> succeeds("operations", cluster.name()).contains("Patroni then promotes a standby"));
+        succeeds("abort", cluster.name(), "--force");
+
+        assertThat(cluster.awaitPrimary(1)).isNotEqualTo(1);
+        lab.boot(1);
         passed = true;
     }
 

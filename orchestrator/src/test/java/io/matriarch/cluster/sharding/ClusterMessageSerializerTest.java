@@ -74,6 +74,7 @@ class ClusterMessageSerializerTest {
                         new Maintenance.RollingRestart(RestartScope.OUTDATED), Optional.of(Instant.EPOCH), true),
                 new ClusterCommand.CancelSchedule(new OperationId("op-1")),
                 new ClusterCommand.AbortRestart(),
+                new ClusterCommand.Abort(Optional.of("backup"), true),
                 new ClusterCommand.Unsupported("edit-config", "use apply"),
                 new ClusterCommand.Reinit(instance(2)),
                 new ClusterCommand.Backup(BackupType.DIFF),

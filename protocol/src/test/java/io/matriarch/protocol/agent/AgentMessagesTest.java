@@ -68,6 +68,7 @@ class AgentMessagesTest {
                         new ToAgent.Confirm(APPEAL.withdraw(), List.of(FIRST)),
                         new ToAgent.RequestReport(),
                         new ToAgent.Reload(),
+                        new ToAgent.Cancel(new OperationId("op-1")),
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
                         new ToAgent.FindDrift(7),
