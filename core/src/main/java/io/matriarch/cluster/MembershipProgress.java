@@ -12,6 +12,7 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.evidence.QuarantinedWal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,9 @@ final class MembershipProgress {
                             instance.id(),
                             state.leader().orElseThrow().timeline(),
                             "streaming from the leader",
-                            node.postgres().flatMap(PostgresReport::quarantined),
+                            node.postgres()
+                                    .flatMap(PostgresReport::quarantined)
+                                    .filter(wal -> isOfThisAbsence(wal, instance, timings)),
                             now));
         }
         return instance.membership() == Membership.JOINED
@@ -90,5 +93,10 @@ final class MembershipProgress {
                 .orElseGet(() -> node.isRunningStandby()
                         ? "PostgreSQL is running but not streaming from the leader"
                         : "PostgreSQL is not running");
+    }
+
+    /** An agent goes on reporting its last quarantine for a day. A rewind can begin shortly before its member is recorded as lost. */
+    private static boolean isOfThisAbsence(QuarantinedWal wal, InstanceState instance, Timings timings) {
+        return wal.keptAt().isAfter(instance.since().minus(timings.lease().ttl().multipliedBy(2)));
     }
 }

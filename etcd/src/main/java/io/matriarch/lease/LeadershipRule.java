@@ -38,7 +38,10 @@ final class LeadershipRule {
             return holderAmong(seen, self);
         }
         var isOurs = seen.leader().filter(key -> key.value().equals(self)).isPresent();
-        if (revokedAt.isPresent() && !isOurs) {
+        // During an adoption there may be no record yet, and Patroni's own value in its place.
+        var isWithoutRecord =
+                revokedAt.equals(Optional.of(0L)) && seen.storedStandbys().isEmpty();
+        if (revokedAt.isPresent() && !isOurs && !isWithoutRecord) {
             return revokedAt.get() == seen.standbysRevision()
                     ? new Verdict.MayTake()
                     : new Verdict.MayNot(new LeaderLease.Acquisition.OtherStandbys());

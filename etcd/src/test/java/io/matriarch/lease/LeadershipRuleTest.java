@@ -150,6 +150,13 @@ class LeadershipRuleTest {
                 .isEqualTo(new LeaderKey.Held("pg-test-1", new Epoch(5), 12, Optional.empty(), AFFIRMED));
     }
 
+    @Test
+    void aRevocationWithoutARecordIgnoresPatronisValueAndWaitsForItsLeaderKey() {
+        assertThat(mayTake(withStandbys(nobodyLeads(), 11), 6, Optional.of(0L))).isInstanceOf(Verdict.MayTake.class);
+        assertThat(mayTake(withStandbys(ledBy("node1", 1, "4 pg-test-2"), 11), 6, Optional.of(0L)))
+                .isInstanceOf(Verdict.MayNot.class);
+    }
+
     private static Verdict mayTake(LeaderSnapshot seen, long epoch) {
         return mayTake(seen, epoch, Optional.empty());
     }
