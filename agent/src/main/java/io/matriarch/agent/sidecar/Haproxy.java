@@ -14,11 +14,14 @@ import io.matriarch.service.ServiceMembers;
 import io.matriarch.service.ServiceMembers.Participant;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +45,8 @@ final class Haproxy {
 
     /** The address need not be on this node yet. */
     private static final String ELSEWHERE = " transparent";
+
+    private static final Pattern BIND = Pattern.compile("(?m)^ +bind (\\S+):(\\d+)");
 
     private final Situation situation;
     private final BalancerSpec balancer;
@@ -323,6 +328,15 @@ final class Haproxy {
                                 .orElse(""),
                         participant.weight(),
                         participant.backup() ? " backup" : "");
+    }
+
+    /** What the configuration among these files binds; nothing for the files of another program. */
+    static List<InetSocketAddress> endpoints(Map<String, String> files) {
+        return BIND.matcher(files.getOrDefault("haproxy.cfg", ""))
+                .results()
+                .map(bind ->
+                        new InetSocketAddress(InetAddress.ofLiteral(bind.group(1)), Integer.parseInt(bind.group(2))))
+                .toList();
     }
 
     private static String endpoint(String address, int port) {

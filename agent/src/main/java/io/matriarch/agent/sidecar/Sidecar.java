@@ -1,10 +1,13 @@
 package io.matriarch.agent.sidecar;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -115,6 +118,20 @@ public record Sidecar(
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    /** Where it listens for TCP connections. */
+    List<InetSocketAddress> endpoints() {
+        var endpoints = new LinkedHashSet<>(Haproxy.endpoints(files));
+        probe.ifPresent(probed -> {
+            var addresses = reload instanceof Reload.Console pooler
+                    ? pooler.listens().replace("*", "0.0.0.0,::")
+                    : probed.address();
+            for (var address : addresses.split(",", -1)) {
+                endpoints.add(new InetSocketAddress(InetAddress.ofLiteral(address.strip()), probed.port()));
+            }
+        });
+        return List.copyOf(endpoints);
     }
 
     /** The same before it has been told anything. */

@@ -100,7 +100,11 @@ public final class SidecarKeeper implements AutoCloseable {
     private SidecarWorker worker(String name) {
         return workers.computeIfAbsent(name, _ -> {
             var worker = new SidecarWorker(
-                    name, new SidecarProcess(name, directory, account, waiting), waiting.ticker(), troubles);
+                    name,
+                    new SidecarProcess(name, directory, account, waiting),
+                    new SidecarPorts(name, directory),
+                    waiting.ticker(),
+                    troubles);
             threads.add(Thread.ofVirtual().name(name).start(worker));
             return worker;
         });

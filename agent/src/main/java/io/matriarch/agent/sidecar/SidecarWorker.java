@@ -5,6 +5,8 @@ import io.matriarch.agent.sidecar.Upkeep.Move;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -19,18 +21,24 @@ final class SidecarWorker implements Runnable {
     /** One that has just been started does not listen yet. */
     private static final long LISTENS_MILLIS = 50;
 
+    private static final Duration BETWEEN_PORT_CHECKS = Duration.ofSeconds(5);
+
     private final String name;
     private final SidecarProcess process;
+    private final SidecarPorts ports;
     private final Ticker ticker;
     private final Troubles troubles;
     private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
     private Optional<Sidecar> wanted = Optional.empty();
     private volatile Upkeep upkeep;
     private volatile boolean suspended;
+    private long portsCheckedNanos;
 
-    SidecarWorker(String name, SidecarProcess process, Ticker ticker, Troubles troubles) {
+    SidecarWorker(String name, SidecarProcess process, SidecarPorts ports, Ticker ticker, Troubles troubles) {
         this.name = name;
         this.process = process;
+        this.ports = ports;
+        this.portsCheckedNanos = ticker.nanos();
         this.ticker = ticker;
         this.troubles = troubles;
         this.upkeep = Upkeep.begun(ticker.nanos());
@@ -59,6 +67,7 @@ final class SidecarWorker implements Runnable {
                     step();
                 }
                 troubles.tell(name, upkeep.trouble());
+                reportSharedPort();
                 var wish = wishes.poll(isToBeTold() ? LISTENS_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 if (wish != null) {
                     wanted = newest(wish);
@@ -66,6 +75,13 @@ final class SidecarWorker implements Runnable {
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void reportSharedPort() {
+        if (wishes.isEmpty() && ticker.nanos() - portsCheckedNanos >= BETWEEN_PORT_CHECKS.toNanos()) {
+            troubles.tell("the port of " + name, upkeep.taken().flatMap(ports::shared));
+            portsCheckedNanos = ticker.nanos();
         }
     }
 
@@ -130,7 +146,11 @@ final class SidecarWorker implements Runnable {
             }
             case RELOAD -> {
                 var sidecar = wanted.orElseThrow();
-                if (isAccepted(sidecar)) {
+                var taken = ports.beforeReload(
+                        sidecar, upkeep.taken().map(Sidecar::endpoints).orElse(List.of()));
+                if (taken.isPresent()) {
+                    upkeep = upkeep.staying(sidecar, taken.get(), ticker.nanos());
+                } else if (isAccepted(sidecar)) {
                     LOG.info("reloading the configuration of {}", name);
                     upkeep = process.reload(sidecar)
                             .map(why -> upkeep.staying(sidecar, why, ticker.nanos()))
@@ -153,11 +173,17 @@ final class SidecarWorker implements Runnable {
             upkeep = upkeep.failed(
                     "%s is not installed (Debian: apt-get install %s)".formatted(name, sidecar.debianPackage()),
                     ticker.nanos());
-        } else if (isAccepted(sidecar)) {
+        } else if (hasFreePorts(sidecar) && isAccepted(sidecar)) {
             LOG.info("starting {}", name);
             process.start(sidecar);
             upkeep = upkeep.running(sidecar.untold(), ticker.nanos());
         }
+    }
+
+    private boolean hasFreePorts(Sidecar sidecar) {
+        var taken = ports.beforeStart(sidecar);
+        taken.ifPresent(why -> upkeep = upkeep.failed("%s is not started: %s".formatted(name, why), ticker.nanos()));
+        return taken.isEmpty();
     }
 
     private boolean isAccepted(Sidecar sidecar) throws IOException {
