@@ -1,6 +1,8 @@
 package io.matriarch.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -16,10 +18,21 @@ import java.util.stream.Collectors;
 /** Bodies of requests, from JSON to records; what is wrong is said without quoting the body, which may hold passwords. */
 final class Bodies {
 
-    private static final JsonMapper JSON = WireJson.strict();
+    /** Names, values and brackets. Only the files and secrets of an inventory come in numbers. */
+    private static final int MOST_TOKENS = 200_000;
+
+    private static final JsonMapper JSON = limited(WireJson.strict());
     private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
     private Bodies() {}
+
+    private static JsonMapper limited(JsonMapper json) {
+        json.getFactory()
+                .setStreamReadConstraints(StreamReadConstraints.builder()
+                        .maxTokenCount(MOST_TOKENS)
+                        .build());
+        return json;
+    }
 
     /**
      * The body of {@code call}; none at all counts as an empty object.
@@ -47,7 +60,11 @@ final class Bodies {
         } catch (MismatchedInputException mismatch) {
             throw invalid(pointer(mismatch), expectation(mismatch));
         } catch (JsonMappingException mismatch) {
-            throw invalid(pointer(mismatch), "invalid value");
+            throw mismatch.getCause() instanceof StreamConstraintsException limit
+                    ? tooLarge(limit)
+                    : invalid(pointer(mismatch), "invalid value");
+        } catch (StreamConstraintsException limit) {
+            throw tooLarge(limit);
         } catch (JsonProcessingException malformed) {
             var location = malformed.getLocation();
             throw new Rejection(
@@ -59,6 +76,14 @@ final class Bodies {
         } catch (IOException unreadable) {
             throw new Rejection(Fault.MALFORMED_JSON, "the body is not valid JSON in UTF-8");
         }
+    }
+
+    /** Jackson's message has the limit and nothing of the body. */
+    private static Rejection tooLarge(StreamConstraintsException limit) {
+        return new Rejection(
+                Fault.TOO_LARGE,
+                "the request body exceeds a limit on JSON: "
+                        + limit.getOriginalMessage().replaceFirst(", from `.*`", ""));
     }
 
     private static <T> T parsed(byte[] bytes, Class<T> type) throws IOException {

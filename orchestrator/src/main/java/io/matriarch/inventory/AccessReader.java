@@ -137,6 +137,7 @@ final class AccessReader {
                 .orElse(LAST);
         var title = rule.text("title").orElse("").replaceAll("\\s+", " ");
         var lines = rule.get("rules").isPresent() ? written(rule) : composed(rule);
+        reader.findings().budget().read(lines.size());
         var scope = rule.get("role").map(this::scope).orElse(Optional.of(Scope.EVERYWHERE));
         return scope.map(where -> new Ordered(order, new AccessRule(title, where, lines)));
     }

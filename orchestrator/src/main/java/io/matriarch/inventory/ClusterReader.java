@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 /** PostgreSQL hosts to clusters: what each of them is, and what all of one cluster have to agree on. */
 final class ClusterReader {
 
+    private static final int MOST_INSTANCES = 1_000;
+
     private final TypedReader reader;
     private final SettingsReader settings;
     private final OwnSettingsReader own;
@@ -91,6 +93,10 @@ final class ClusterReader {
     }
 
     private Optional<DeclaredCluster> cluster(String name, List<Identity> members) {
+        if (members.size() > MOST_INSTANCES) {
+            throw new ReadingBudget.Exceeded("a cluster may have at most %d instances; %s has %d"
+                    .formatted(MOST_INSTANCES, name, members.size()));
+        }
         refuseSecondSeq(name, members);
         var primary = primary(name, members);
         var tags = new TreeMap<String, Optional<InstanceTags>>();
@@ -115,12 +121,15 @@ final class ClusterReader {
                     member.role().orElseThrow(),
                     Optional.ofNullable(tags.get(member.host().host())).flatMap(some -> some),
                     own.of(member.host(), shared)));
-            var kept = new TreeMap<String, YamlNode>();
-            member.host().variables().forEach((key, value) -> kept.put(key, value.node()));
-            variables.put(id, kept);
+            variables.put(id, new VariableNodes(member.host().variables()));
         }
         new ZoneReader(reader).check(primary.get().host(), shared, instances);
         var declared = settings.read(primary.get().host());
+        reader.findings()
+                .budget()
+                .read(declared.passwords().size()
+                        + declared.baselines().size()
+                        + shared.parameters().size());
         return Optional.of(new DeclaredCluster(
                         new ClusterSpec(
                                 cluster,

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** All that is found wrong or worth a word while one inventory is read. What many hosts inherit is said once. */
 final class Findings {
@@ -31,9 +32,11 @@ final class Findings {
     private final Map<String, KeyNotice> keys = new LinkedHashMap<>();
     private final Set<InventoryNotice> notices = new LinkedHashSet<>();
     private final Set<String> faulty = new LinkedHashSet<>();
+    private final ReadingBudget budget = new ReadingBudget();
+    private final Set<List<Value>> compared = new LinkedHashSet<>();
     private boolean full;
 
-    private record KeyNotice(InventoryNotice first, Set<String> places) {}
+    private record KeyNotice(InventoryNotice first, Set<Long> places) {}
 
     Findings(String file) {
         this.file = file;
@@ -71,7 +74,7 @@ final class Findings {
         if (keys.size() < MOST_NOTICES || keys.containsKey(key)) {
             keys.computeIfAbsent(key, _ -> new KeyNotice(notice.get(), new LinkedHashSet<>()))
                     .places()
-                    .add(value.path());
+                    .add(value.place());
         }
     }
 
@@ -83,6 +86,17 @@ final class Findings {
                     .formatted(key, meant.map("; did you mean %s?"::formatted).orElse(""));
             return new InventoryNotice(Kind.UNKNOWN, value.path(), value.line(), sentence, meant);
         });
+    }
+
+    ReadingBudget budget() {
+        return budget;
+    }
+
+    /** Whether a difference between these two would be news: many hosts may inherit both, and they may be large. */
+    boolean isFirstComparison(Value one, Value other) {
+        var pair = List.of(one, other);
+        return notices.size() < MOST_NOTICES
+                && (compared.size() < MOST_NOTICES ? compared.add(pair) : !compared.contains(pair));
     }
 
     boolean anyErrors() {
@@ -133,7 +147,10 @@ final class Findings {
             case Scalar scalar -> scalarShown(scalar);
             case Sequence sequence -> "a list of %d".formatted(sequence.items().size());
             case Mapping mapping ->
-                shortened("a mapping of " + String.join(", ", mapping.entries().keySet()));
+                shortened("a mapping of "
+                        + mapping.entries().keySet().stream()
+                                .limit(LONGEST_VALUE)
+                                .collect(Collectors.joining(", ")));
         };
     }
 
@@ -146,7 +163,7 @@ final class Findings {
     }
 
     private static String shortened(String text) {
-        var line = text.replaceAll("\\p{Cntrl}", " ");
+        var line = text.substring(0, Math.min(text.length(), LONGEST_VALUE + 1)).replaceAll("\\p{Cntrl}", " ");
         return line.length() <= LONGEST_VALUE ? line : line.substring(0, LONGEST_VALUE) + "...";
     }
 }

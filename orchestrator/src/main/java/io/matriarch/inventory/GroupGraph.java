@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -28,11 +28,14 @@ final class GroupGraph {
     static final int DEEPEST = 50;
 
     private final Map<String, Group> groups;
-    private final SortedMap<String, TreeSet<String>> parents = new TreeMap<>();
-    private final SortedMap<String, Integer> depths = new TreeMap<>();
+    private final Map<String, TreeSet<String>> parents = new LinkedHashMap<>();
+    private final Map<String, Integer> depths = new LinkedHashMap<>();
     private final Map<String, List<Group>> lineages = new LinkedHashMap<>();
 
-    private GroupGraph(Map<String, Group> groups) {
+    private final ReadingBudget budget;
+
+    private GroupGraph(Map<String, Group> groups, ReadingBudget budget) {
+        this.budget = budget;
         this.groups = Collections.unmodifiableMap(new LinkedHashMap<>(groups));
         groups.values()
                 .forEach(group -> group.children()
@@ -43,7 +46,7 @@ final class GroupGraph {
 
     /** The graph of these groups; absent, with a finding, when a group is inside itself or groups nest too deep. */
     static Optional<GroupGraph> of(Map<String, Group> groups, Findings findings) {
-        var graph = new GroupGraph(groups);
+        var graph = new GroupGraph(groups, findings.budget());
         for (var group : groups.values()) {
             var depth = graph.depths.get(group.name());
             if (depth == null) {
@@ -113,9 +116,10 @@ final class GroupGraph {
     List<Group> lineage(String name) {
         var known = lineages.get(name);
         if (known != null) {
+            budget.inherit(known.size());
             return known;
         }
-        var names = new TreeSet<String>(List.of(Group.ALL));
+        var names = new LinkedHashSet<String>(List.of(Group.ALL));
         ancestors(name, names);
         var lineage = inOrder(names);
         lineages.put(name, lineage);
@@ -124,7 +128,7 @@ final class GroupGraph {
 
     /** Every group that a host with these memberships is in, the least binding first. */
     List<Group> groupsOf(List<Membership> memberships) {
-        var names = new TreeSet<String>();
+        var names = new LinkedHashSet<String>();
         memberships.forEach(membership -> lineage(membership.group()).forEach(group -> names.add(group.name())));
         return inOrder(names);
     }
@@ -149,6 +153,7 @@ final class GroupGraph {
     }
 
     private void ancestors(String name, Set<String> into) {
+        budget.inherit(1);
         if (into.add(name)) {
             parents.getOrDefault(name, new TreeSet<>()).forEach(parent -> ancestors(parent, into));
         }

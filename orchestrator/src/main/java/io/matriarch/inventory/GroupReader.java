@@ -15,8 +15,12 @@ final class GroupReader {
     private static final List<String> PARTS = List.of("hosts", "vars", "children");
     private static final String PARTS_RULE = "a group may contain only hosts, vars and children";
 
+    private static final int MOST_GROUPS = 25_000;
+    private static final int MOST_MEMBERSHIPS = 200_000;
+
     private final TypedReader reader;
     private final Map<String, Group> groups = new LinkedHashMap<>();
+    private int memberships;
 
     GroupReader(TypedReader reader) {
         this.reader = reader;
@@ -47,7 +51,10 @@ final class GroupReader {
 
     private void readGroup(String name, Value value) {
         var group = groups.computeIfAbsent(name, n -> Group.named(n, value.path()));
-        reader.mapping(value, PARTS_RULE)
+        if (groups.size() > MOST_GROUPS) {
+            throw new ReadingBudget.Exceeded("an inventory may have at most %d groups".formatted(MOST_GROUPS));
+        }
+        reader.mappingOfAnySize(value, PARTS_RULE)
                 .ifPresent(mapping -> mapping.entries().forEach((part, node) -> {
                     var at = value.field(part, node);
                     switch (part) {
@@ -60,7 +67,7 @@ final class GroupReader {
     }
 
     private void readChildren(Group parent, Value value) {
-        reader.mapping(value, "children must be a mapping of group names to groups")
+        reader.mappingOfAnySize(value, "children must be a mapping of group names to groups")
                 .ifPresent(mapping -> mapping.entries().forEach((name, node) -> {
                     if (name.equals(Group.ALL)) {
                         reader.findings()
@@ -73,12 +80,16 @@ final class GroupReader {
     }
 
     private void readHosts(Group group, Value value) {
-        reader.mapping(value, "hosts must be a mapping of IP addresses to host variables")
+        reader.mappingOfAnySize(value, "hosts must be a mapping of IP addresses to host variables")
                 .ifPresent(mapping -> mapping.entries().forEach((host, node) -> {
                     var where = value.field(host, node);
-                    var variables = new LinkedHashMap<String, Value>();
-                    Optional.ofNullable(group.hosts().get(host))
-                            .ifPresent(before -> variables.putAll(before.variables()));
+                    if (++memberships > MOST_MEMBERSHIPS) {
+                        throw new ReadingBudget.Exceeded(
+                                "groups may list at most %d hosts together".formatted(MOST_MEMBERSHIPS));
+                    }
+                    var variables = Optional.ofNullable(group.hosts().get(host))
+                            .map(Membership::variables)
+                            .orElseGet(LinkedHashMap::new);
                     variables.putAll(variables(where));
                     group.hosts().put(host, new Membership(host, group.name(), where, variables));
                 }));
@@ -86,7 +97,7 @@ final class GroupReader {
 
     private Map<String, Value> variables(Value value) {
         var variables = new LinkedHashMap<String, Value>();
-        reader.mapping(value, "variables must be a mapping of names to values")
+        reader.mappingOfAnySize(value, "variables must be a mapping of names to values")
                 .ifPresent(mapping ->
                         mapping.entries().forEach((name, node) -> variables.put(name, value.field(name, node))));
         return variables;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +27,7 @@ record HostVariables(
 
     private static final int MOST_HOSTS = 20_000;
     private static final int MOST_VARIABLES = 2_000_000;
+    private static final int MOST_OF_ONE_HOST = 10_000;
 
     HostVariables {
         memberships = List.copyOf(memberships);
@@ -67,8 +69,10 @@ record HostVariables(
         var variables = new TreeMap<String, Value>();
         var givers = new LinkedHashMap<String, String>();
         for (var group : graph.groupsOf(memberships)) {
+            findings.budget().inherit(group.variables().size());
             group.variables().forEach((name, value) -> {
                 var before = variables.put(name, value);
+                requireFew(host, variables);
                 var giver = givers.put(name, group.name());
                 if (before != null && giver != null && graph.areRivals(giver, group.name())) {
                     sayPreference(name, value, before, findings);
@@ -79,6 +83,7 @@ record HostVariables(
         for (var membership : memberships) {
             membership.variables().forEach((name, value) -> {
                 var before = own.put(name, value);
+                requireFew(host, own);
                 if (before != null) {
                     sayPreference(name, value, before, findings);
                 }
@@ -87,11 +92,19 @@ record HostVariables(
         var shadowed = new TreeMap<>(variables);
         shadowed.keySet().retainAll(own.keySet());
         variables.putAll(own);
+        requireFew(host, variables);
         return new HostVariables(host, memberships, variables, shadowed);
     }
 
+    private static void requireFew(String host, Map<String, Value> variables) {
+        if (variables.size() > MOST_OF_ONE_HOST) {
+            throw new ReadingBudget.Exceeded(
+                    "a host may have at most %d variables; %s has more".formatted(MOST_OF_ONE_HOST, host));
+        }
+    }
+
     private static void sayPreference(String name, Value taken, Value left, Findings findings) {
-        if (KnownKeys.isActedOn(name) && !taken.sameAs(left)) {
+        if (KnownKeys.isActedOn(name) && findings.isFirstComparison(taken, left) && !taken.sameAs(left)) {
             findings.adjusted(taken, "%s is also set at %s; this value takes precedence".formatted(name, left.path()));
         }
     }

@@ -53,7 +53,15 @@ public final class InventoryParser {
     }
 
     private static InventoryReading read(String file, YamlNode root, Map<String, String> files, SecretSource secrets) {
-        var findings = new Findings(file);
+        try {
+            return read(file, root, files, secrets, new Findings(file));
+        } catch (ReadingBudget.Exceeded exceeded) {
+            return new Refused(List.of(new InventoryError(file, "", 0, "", String.valueOf(exceeded.getMessage()))));
+        }
+    }
+
+    private static InventoryReading read(
+            String file, YamlNode root, Map<String, String> files, SecretSource secrets, Findings findings) {
         var reader = new TypedReader(findings, files, secrets);
         var graph = GroupGraph.of(GroupReader.read(root, reader), findings);
         if (graph.isEmpty()) {

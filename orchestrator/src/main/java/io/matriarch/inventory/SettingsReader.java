@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.TuningSpec;
 import java.util.ArrayList;
@@ -32,12 +33,19 @@ final class SettingsReader {
                     KnownAccount.KEYS.stream())
             .toList();
 
+    /** Named settings, such as {@code ansible_host}, often differ from host to host, and nothing else depends on them. */
+    private static final List<String> UNNAMED = KnownKeys.OF_CLUSTER.stream()
+            .filter(key -> NamedSetting.all().stream()
+                    .noneMatch(setting -> setting.key().equals(key)))
+            .toList();
+
     private final TypedReader reader;
     private final List<String> infra;
     private final ParameterReader parameterReader;
 
     // What thousands of hosts inherit from one place is read once, even where something else differs from host to host.
     private final Map<List<Optional<Value>>, DeclaredSettings> known = new LinkedHashMap<>();
+    private final Map<List<Optional<Value>>, DeclaredSettings> knownUnnamed = new LinkedHashMap<>();
     private final Map<List<Optional<Value>>, RoleReader.Roles> knownRoles = new LinkedHashMap<>();
     private final Map<List<Optional<Value>>, Databases> knownDatabases = new LinkedHashMap<>();
 
@@ -57,7 +65,18 @@ final class SettingsReader {
         if (before != null) {
             return before;
         }
-        var settings = settings(host);
+        var shared =
+                knownUnnamed.computeIfAbsent(UNNAMED.stream().map(host::get).toList(), _ -> settings(host));
+        reader.findings()
+                .budget()
+                .read(shared.passwords().size()
+                        + shared.baselines().size()
+                        + shared.settings().parameters().size());
+        var settings = new DeclaredSettings(
+                shared.settings().withNamed(ValueParsers.named(reader, host)),
+                shared.passwords(),
+                shared.backupSecrets(),
+                shared.baselines());
         known.put(values, settings);
         return settings;
     }
@@ -66,6 +85,9 @@ final class SettingsReader {
 
         var roles = roles(host);
         var databases = databases(host, roles);
+        reader.findings()
+                .budget()
+                .read(roles.roles().size() + databases.databases().size());
         int port = InventoryKeys.PORT.of(host, reader);
         int restPort = InventoryKeys.REST_PORT.of(host, reader);
         var backups = new BackupReader(reader).read(host);
@@ -100,7 +122,7 @@ final class SettingsReader {
                         Optional.of(periphery),
                         Optional.of(interior),
                         InventoryKeys.SAFEGUARD.of(host, reader),
-                        Optional.of(ValueParsers.named(reader, host))),
+                        Optional.empty()),
                 roles.passwords(),
                 backups.map(DeclaredBackups::secrets).orElse(BackupSecrets.NONE),
                 databases.baselines());

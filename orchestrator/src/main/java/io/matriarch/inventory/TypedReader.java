@@ -17,6 +17,11 @@ import java.util.function.Function;
  */
 final class TypedReader {
 
+    private static final int MOST_ITEMS = 10_000;
+
+    /** A long text costs as much as several entries. */
+    private static final int CHARACTERS_PER_ENTRY = 64;
+
     private final Findings findings;
     private final Map<String, String> files;
     private final SecretSource secrets;
@@ -140,6 +145,7 @@ final class TypedReader {
     }
 
     private Optional<String> withoutNul(Value value, String text) {
+        findings.budget().read(text.length() / CHARACTERS_PER_ENTRY);
         return text.chars().anyMatch(c -> c == 0)
                 ? refuse(value, "a string must not contain NUL characters")
                 : Optional.of(text);
@@ -175,6 +181,11 @@ final class TypedReader {
             refuse(value, rule);
             return List.of();
         }
+        if (sequence.items().size() > MOST_ITEMS) {
+            refuse(value, "a list may have at most %d items".formatted(MOST_ITEMS));
+            return List.of();
+        }
+        findings.budget().read(sequence.items().size());
         var items = new ArrayList<Value>();
         for (var item : sequence.items()) {
             items.add(value.item(items.size(), item));
@@ -184,10 +195,21 @@ final class TypedReader {
 
     /** A mapping; absent when there is none. */
     Optional<Mapping> mapping(Value value, String rule) {
+        return value.node() instanceof Mapping mapping && mapping.entries().size() > MOST_ITEMS
+                ? refuse(value, "a mapping may have at most %d items".formatted(MOST_ITEMS))
+                : mappingOfAnySize(value, rule);
+    }
+
+    /** For groups, hosts and variables, which have limits of their own. */
+    Optional<Mapping> mappingOfAnySize(Value value, String rule) {
         if (isNull(value)) {
             return Optional.empty();
         }
-        return value.node() instanceof Mapping mapping ? Optional.of(mapping) : refuse(value, rule);
+        if (!(value.node() instanceof Mapping mapping)) {
+            return refuse(value, rule);
+        }
+        findings.budget().read(mapping.entries().size());
+        return Optional.of(mapping);
     }
 
     static boolean isNull(Value value) {

@@ -4,6 +4,7 @@ import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.yaml.YamlNode.Kind;
 import io.matriarch.inventory.yaml.YamlNode.Scalar;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value and where it stands. Two of them are equal only when they are the same place, which makes comparing what hundreds
@@ -11,16 +12,49 @@ import java.util.Optional;
  */
 final class Value {
 
-    private final String path;
+    private static final long HASH_PRIME = 1_099_511_628_211L;
+
+    /** Paths are put together on demand: stored, they would repeat a long name for every value below it. */
+    private final @Nullable Value parent;
+
+    private final String name;
+
+    /** In a list; -1 elsewhere. */
+    private final int index;
+
     private final YamlNode node;
 
     Value(String path, YamlNode node) {
-        this.path = path;
+        this(null, path, -1, node);
+    }
+
+    private Value(@Nullable Value parent, String name, int index, YamlNode node) {
+        this.parent = parent;
+        this.name = name;
+        this.index = index;
         this.node = node;
     }
 
     String path() {
-        return path;
+        return appendPath(new StringBuilder()).toString();
+    }
+
+    private StringBuilder appendPath(StringBuilder path) {
+        if (parent == null) {
+            return path.append(name);
+        }
+        return index < 0
+                ? parent.appendPath(path).append('.').append(name)
+                : parent.appendPath(path).append('[').append(index).append(']');
+    }
+
+    /** A 64-bit hash of its path, for counting places without keeping their paths. */
+    long place() {
+        var hash = (parent == null ? 0 : parent.place()) * HASH_PRIME + index;
+        for (var i = 0; i < name.length(); i++) {
+            hash = hash * HASH_PRIME + name.charAt(i);
+        }
+        return hash;
     }
 
     YamlNode node() {
@@ -32,11 +66,11 @@ final class Value {
     }
 
     Value field(String name, YamlNode child) {
-        return new Value(path + "." + name, child);
+        return new Value(this, name, -1, child);
     }
 
     Value item(int index, YamlNode child) {
-        return new Value("%s[%d]".formatted(path, index), child);
+        return new Value(this, "", index, child);
     }
 
     /** The text, when that is what it is. */
@@ -52,6 +86,6 @@ final class Value {
 
     @Override
     public String toString() {
-        return path + ": " + node;
+        return path() + ": " + node;
     }
 }

@@ -22,7 +22,10 @@ import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.Scene;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -227,6 +230,28 @@ class ApplyResourceTest {
         assertThat(apply(INVENTORY + linesEscapedInJson, true).status()).isNotEqualTo(413);
         assertThat(apply("#" + "x".repeat(9 << 20), true).status()).isEqualTo(422);
         assertThat(apply("#" + "x".repeat(17 << 20), true).status()).isEqualTo(413);
+    }
+
+    @Test
+    void namesTheLimitThatJsonExceeds() throws Exception {
+        var files =
+                IntStream.range(0, 110_000).mapToObj(i -> "\"" + i + "\":\"\"").collect(Collectors.joining(","));
+        var bodies = Map.of(
+                "{\"x\":[" + "1,".repeat(3_500_000),
+                "(200000)",
+                "{\"files\":{" + files,
+                "(200000)",
+                "{\"x\":" + "[".repeat(5_000),
+                "(1000)",
+                "{\"x\":" + "1".repeat(5_000) + "}",
+                "(1000)",
+                "{\"" + "k".repeat(100_000) + "\":1}",
+                "(50000)");
+        for (var body : bodies.entrySet()) {
+            var reply = api.post("/v1/apply", body.getKey());
+            assertThat(reply.json().path("detail").asText()).endsWith(body.getValue());
+            assertThat(reply.status()).isEqualTo(413);
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 final class FalseBlank {
 
     private static final String ANY = "[\\u00a0\\u1680\\u2000-\\u200b\\u202f\\u205f\\u3000]";
+    private static final Pattern BLANK = Pattern.compile(ANY);
     private static final Pattern FIRST = Pattern.compile("(?:^[ \\t]*|[:-])(" + ANY + ")");
 
     private FalseBlank() {}
@@ -29,7 +30,7 @@ final class FalseBlank {
 
     /** What is wrong with a name that begins with one; empty when it does not. */
     static Optional<String> before(String name) {
-        return name.matches("(?s)" + ANY + ".*") ? Optional.of(problem(name.charAt(0))) : Optional.empty();
+        return BLANK.matcher(name).lookingAt() ? Optional.of(problem(name.charAt(0))) : Optional.empty();
     }
 
     private static String problem(char blank) {

@@ -6,83 +6,150 @@ import io.matriarch.inventory.yaml.YamlNode.Scalar;
 import io.matriarch.inventory.yaml.YamlNode.Sequence;
 import io.matriarch.inventory.yaml.YamlReading.Flaw;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.MappingStartEvent;
+import org.yaml.snakeyaml.events.NodeEvent;
+import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.events.SequenceStartEvent;
+import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * One document's graph of nodes to a tree of ours; lives while one text is read.
+ * The parser's events to a tree of ours; lives while one text is read, and stops at the first event that exceeds a limit.
  *
- * <p>An anchored part is converted once and shared by its aliases, so a text whose aliases unfold to billions of nodes costs
- * nothing here; it is refused by the count of what a reader of the tree would walk.
+ * <p>An anchored part is shared by its aliases, but each alias counts as a copy, because a reader of the tree walks it again.
  */
 final class NodeConverter {
 
-    /** The most nodes that a tree may have once its aliases are unfolded. */
-    static final int MOST_NODES = 1_000_000;
-
+    private static final int MOST_ANCHORS = 50_000;
+    private static final int LONGEST_PATH = 2_048;
     private static final int MOST_FLAWS = 100;
 
-    private final IdentityHashMap<Node, Converted> done = new IdentityHashMap<>();
-    private final IdentityHashMap<Node, Boolean> open = new IdentityHashMap<>();
+    private final Parser parser;
+    private final Resolver resolver = new Resolver();
+
+    /** Empty while the anchored part is being read. */
+    private final Map<String, Optional<Anchored>> anchors = new LinkedHashMap<>();
+
     private final List<Flaw> flaws = new ArrayList<>();
-    private final List<String> path = new ArrayList<>();
+    private final StringBuilder path = new StringBuilder();
+    private Extent extent = Extent.NONE;
 
-    private record Converted(YamlNode node, long size) {}
+    /**
+     * A part of the tree.
+     *
+     * @param height how many levels lie below it
+     * @param pathLength of the longest chain of keys below it, in characters
+     */
+    private record Converted(YamlNode node, int height, int pathLength) {}
 
-    List<Flaw> flaws() {
-        return flaws;
+    private record Anchored(Converted part, Extent extent) {}
+
+    /** Reading cannot go on; the last flaw says why. */
+    private static final class Stopped extends RuntimeException {
+        private static final long serialVersionUID = 1L;
     }
 
-    YamlNode convert(Node node) {
-        var converted = visit(node);
-        if (converted.size() > MOST_NODES) {
-            flaw(node, "", "the file must not exceed %d values after expanding aliases".formatted(MOST_NODES));
-        }
-        return converted.node();
+    NodeConverter(Parser parser) {
+        this.parser = parser;
     }
 
-    private Converted visit(Node node) {
-        var before = done.get(node);
-        if (before != null) {
-            return before;
+    /** Reads the only document of the stream. */
+    YamlReading read() {
+        parser.getEvent();
+        if (parser.getEvent().is(Event.ID.StreamEnd)) {
+            return new YamlReading.Malformed(List.of(new Flaw("", 1, 1, "", "the file is empty")));
         }
-        if (open.put(node, true) != null) {
-            flaw(node, "", "recursive YAML alias");
-            return new Converted(new Scalar(Kind.NULL, "", line(node)), 1);
+        try {
+            var root = visit(parser.getEvent(), 0).node();
+            parser.getEvent();
+            if (!parser.checkEvent(Event.ID.StreamEnd)) {
+                flaw(parser.getEvent(), "", "not valid YAML: expected a single document, but found another document");
+            }
+            return flaws.isEmpty() ? new YamlReading.Document(root) : new YamlReading.Malformed(flaws);
+        } catch (Stopped stopped) {
+            return new YamlReading.Malformed(flaws);
         }
-        var converted = switch (node) {
-            case ScalarNode scalar -> new Converted(scalar(scalar), 1);
-            case SequenceNode sequence -> sequence(sequence);
-            case MappingNode mapping -> mapping(mapping);
-            default -> throw new IllegalStateException("unknown kind of YAML node: " + node.getClass());
+    }
+
+    private Converted visit(Event event, int depth) {
+        requireDepth(event, depth);
+        if (event instanceof AliasEvent alias) {
+            return expand(alias);
+        }
+        var anchor = ((NodeEvent) event).getAnchor();
+        var before = extent;
+        if (anchor != null) {
+            define(event, anchor);
+        }
+        var converted = switch (event) {
+            case ScalarEvent scalar -> new Converted(scalar(scalar), 0, 0);
+            case SequenceStartEvent start -> sequence(start, depth);
+            case MappingStartEvent start -> mapping(start, depth);
+            default -> throw new IllegalStateException("unexpected YAML event: " + event.getEventId());
         };
-        open.remove(node);
-        done.put(node, converted);
+        requireDepth(event, converted.height());
+        if (anchor != null) {
+            // Unless a part inside it has taken the name: the later anchor wins.
+            anchors.replace(anchor, Optional.empty(), Optional.of(new Anchored(converted, extent.minus(before))));
+        }
         return converted;
     }
 
-    private Scalar scalar(ScalarNode node) {
-        if (node.getValue().codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
-            flaw(node, "", "a string must be valid Unicode, but an escape stands for half of a surrogate pair");
+    private void define(Event event, String anchor) {
+        anchors.put(anchor, Optional.empty());
+        if (anchors.size() > MOST_ANCHORS) {
+            throw stop(event, "the file must not exceed %d anchors".formatted(MOST_ANCHORS));
         }
-        return new Scalar(
-                kind(node),
-                node.getValue(),
-                line(node),
-                node.getTag().getValue().equals("!unsafe"));
     }
 
-    private Kind kind(ScalarNode node) {
-        return switch (node.getTag().getValue()) {
+    private Converted expand(AliasEvent alias) {
+        if (!anchors.containsKey(alias.getAnchor())) {
+            throw stop(alias, "not valid YAML: found undefined alias " + YamlReader.shortened(alias.getAnchor()));
+        }
+        var anchored = anchors.get(alias.getAnchor()).orElseThrow(() -> stop(alias, "recursive YAML alias"));
+        count(alias, anchored.extent());
+        return anchored.part();
+    }
+
+    private Scalar scalar(ScalarEvent event) {
+        count(event, new Extent(1, 0, event.getValue().length()));
+        if (event.getValue().codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+            flaw(event, "", "a string must be valid Unicode, but an escape stands for half of a surrogate pair");
+        }
+        var tag = tag(event);
+        return new Scalar(kind(event, tag), event.getValue(), line(event), tag.equals("!unsafe"));
+    }
+
+    private String tag(ScalarEvent event) {
+        return explicit(event, event.getTag())
+                .orElseGet(() -> resolver.resolve(
+                                NodeId.scalar,
+                                event.getValue(),
+                                event.getImplicit().canOmitTagInPlainScalar())
+                        .getValue());
+    }
+
+    /** Tags are counted because a {@code %TAG} directive expands like an alias. */
+    private Optional<String> explicit(Event event, @Nullable String tag) {
+        if (tag == null || tag.equals("!")) {
+            return Optional.empty();
+        }
+        count(event, new Extent(0, 0, tag.length()));
+        return Optional.of(tag);
+    }
+
+    private Kind kind(Event event, String tag) {
+        return switch (tag) {
             case "tag:yaml.org,2002:str", "tag:yaml.org,2002:value", "tag:yaml.org,2002:merge", "!unsafe" ->
                 Kind.STRING;
             case "tag:yaml.org,2002:int" -> Kind.INTEGER;
@@ -92,102 +159,136 @@ final class NodeConverter {
             case "tag:yaml.org,2002:timestamp" -> Kind.TIMESTAMP;
             case "!vault", "!vault-encrypted" -> Kind.ENCRYPTED;
             default -> {
-                refuseTag(node);
+                refuseTag(event, tag);
                 yield Kind.STRING;
             }
         };
     }
 
-    private Converted sequence(SequenceNode node) {
-        if (!node.getTag().equals(Tag.SEQ)) {
-            refuseTag(node);
-        }
-        var items = new ArrayList<YamlNode>();
-        var size = 1L;
-        for (var child : node.getValue()) {
-            path.add("[" + items.size() + "]");
-            var item = visit(child);
-            path.removeLast();
-            items.add(item.node());
-            size = plus(size, item.size());
-        }
-        return new Converted(new Sequence(items, line(node)), size);
+    private void open(CollectionStartEvent start, Tag expected) {
+        count(start, new Extent(1, 0, 0));
+        explicit(start, start.getTag())
+                .filter(tag -> !tag.equals(expected.getValue()))
+                .ifPresent(tag -> refuseTag(start, tag));
     }
 
-    private Converted mapping(MappingNode node) {
-        if (!node.getTag().equals(Tag.MAP)) {
-            refuseTag(node);
+    private Converted sequence(SequenceStartEvent start, int depth) {
+        open(start, Tag.SEQ);
+        var items = new ArrayList<YamlNode>();
+        var height = 0;
+        var pathLength = 0;
+        var outer = path.length();
+        for (var event = parser.getEvent(); !event.is(Event.ID.SequenceEnd); event = parser.getEvent()) {
+            path.append('[').append(items.size()).append(']');
+            var item = visit(event, depth + 1);
+            path.setLength(outer);
+            items.add(item.node());
+            height = Math.max(height, item.height() + 1);
+            pathLength = Math.max(pathLength, item.pathLength());
         }
+        return new Converted(new Sequence(items, line(start)), height, pathLength);
+    }
+
+    private Converted mapping(MappingStartEvent start, int depth) {
+        open(start, Tag.MAP);
         var own = new LinkedHashMap<String, YamlNode>();
         var merged = new LinkedHashMap<String, YamlNode>();
-        var size = 1L;
-        for (var tuple : node.getValue()) {
-            if (tuple.getKeyNode().getTag().equals(Tag.MERGE)) {
-                size = plus(size, merge(tuple.getValueNode(), merged));
-                continue;
+        var height = 0;
+        var pathLength = 0;
+        var outer = path.length();
+        for (var event = parser.getEvent(); !event.is(Event.ID.MappingEnd); event = parser.getEvent()) {
+            var key = key(event, depth + 1);
+            requirePath(event, outer + key.length());
+            path.append(outer == 0 ? "" : ".").append(key);
+            var first = parser.getEvent();
+            var value = visit(first, depth + 1);
+            var isMerge = event instanceof ScalarEvent scalar && tag(scalar).equals(Tag.MERGE.getValue());
+            if (isMerge) {
+                merge(first, value.node(), merged);
+            } else if (own.put(key, value.node()) != null) {
+                flaw(event, key, "duplicate key");
             }
-            var key = key(tuple);
-            if (key.isEmpty()) {
-                continue;
-            }
-            path.add(key.get());
-            var value = visit(tuple.getValueNode());
-            size = plus(size, value.size());
-            if (own.put(key.get(), value.node()) != null) {
-                flaw(tuple.getKeyNode(), key.get(), "duplicate key");
-            }
-            path.removeLast();
+            height = Math.max(height, value.height() + (isMerge ? 0 : 1));
+            pathLength = Math.max(pathLength, value.pathLength() + key.length());
+            requirePath(event, pathLength);
+            path.setLength(outer);
         }
         merged.forEach(own::putIfAbsent);
-        return new Converted(new Mapping(own, line(node)), size);
+        return new Converted(new Mapping(own, line(start)), height, pathLength);
     }
 
-    private Optional<String> key(NodeTuple tuple) {
-        if (tuple.getKeyNode() instanceof ScalarNode scalar) {
+    private String key(Event event, int depth) {
+        count(event, new Extent(0, 1, 0));
+        if (event instanceof ScalarEvent scalar && scalar.getAnchor() == null) {
+            count(event, new Extent(0, 0, scalar.getValue().length()));
             if (scalar.isPlain()) {
                 FalseBlank.before(scalar.getValue()).ifPresent(problem -> flaw(scalar, "", problem));
             }
-            return Optional.of(scalar.getValue());
+            return scalar.getValue();
         }
-        flaw(tuple.getKeyNode(), "", "a key must be a scalar, not a list or a mapping");
-        return Optional.empty();
+        if (visit(event, depth).node() instanceof Scalar scalar) {
+            return scalar.text();
+        }
+        flaw(event, "", "a key must be a scalar, not a list or a mapping");
+        return "?";
     }
 
     /** What stands first wins, as in PyYAML. */
-    private long merge(Node value, Map<String, YamlNode> into) {
-        path.add("<<");
-        var size = 0L;
-        var sources = value instanceof SequenceNode sequence ? sequence.getValue() : List.of(value);
-        for (var source : sources) {
-            var converted = visit(source);
-            size = plus(size, converted.size());
-            if (converted.node() instanceof Mapping mapping) {
+    private void merge(Event event, YamlNode value, Map<String, YamlNode> into) {
+        for (var source : value instanceof Sequence sequence ? sequence.items() : List.of(value)) {
+            if (source instanceof Mapping mapping) {
                 mapping.entries().forEach(into::putIfAbsent);
             } else {
-                flaw(source, "", "the merge key << requires a mapping or a list of mappings");
+                flaw(event, "", "the merge key << requires a mapping or a list of mappings");
             }
         }
-        path.removeLast();
-        return size;
     }
 
-    private void refuseTag(Node node) {
-        flaw(node, node.getTag().getValue(), "this YAML tag is not supported in an inventory");
-    }
-
-    private void flaw(Node node, String value, String problem) {
-        if (flaws.size() < MOST_FLAWS) {
-            var where = String.join(".", path).replace(".[", "[");
-            flaws.add(new Flaw(where, line(node), node.getStartMark().getColumn() + 1, value, problem));
+    private void count(Event event, Extent more) {
+        extent = extent.plus(more);
+        var limit = extent.exceededLimit();
+        if (limit.isPresent()) {
+            throw stop(event, "the file must not exceed %s after expanding aliases".formatted(limit.get()));
         }
     }
 
-    private static int line(Node node) {
-        return node.getStartMark().getLine() + 1;
+    private void requireDepth(Event event, int depth) {
+        if (depth > YamlReader.DEEPEST) {
+            throw stop(
+                    event,
+                    "Nesting Depth exceeded: the file must not exceed %d levels after expanding aliases"
+                            .formatted(YamlReader.DEEPEST));
+        }
     }
 
-    /** Sizes double with each level of aliases: they stop counting far above the limit instead of overflowing. */
-    private static long plus(long a, long b) {
-        return Math.min(a + b, 1L << 40);
+    private void requirePath(Event event, int length) {
+        if (length > LONGEST_PATH) {
+            throw stop(
+                    event,
+                    "a key together with the keys above it must not exceed %d characters".formatted(LONGEST_PATH));
+        }
+    }
+
+    private void refuseTag(Event event, String tag) {
+        flaw(event, YamlReader.shortened(tag), "this YAML tag is not supported in an inventory");
+    }
+
+    private void flaw(Event event, String value, String problem) {
+        if (flaws.size() < MOST_FLAWS) {
+            flaws.add(at(event, value, problem));
+        }
+    }
+
+    private Stopped stop(Event event, String problem) {
+        flaws.add(at(event, "", problem));
+        return new Stopped();
+    }
+
+    private Flaw at(Event event, String value, String problem) {
+        return new Flaw(path.toString(), line(event), event.getStartMark().getColumn() + 1, value, problem);
+    }
+
+    private static int line(Event event) {
+        return event.getStartMark().getLine() + 1;
     }
 }

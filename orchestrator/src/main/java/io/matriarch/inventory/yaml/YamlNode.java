@@ -79,7 +79,10 @@ public sealed interface YamlNode {
     /** Values by name, in the order of the file. */
     record Mapping(Map<String, YamlNode> entries, int line) implements YamlNode {
         public Mapping {
-            entries = Collections.unmodifiableMap(new LinkedHashMap<>(entries));
+            // One entry has no order, and needs a tenth of the memory this way.
+            entries = entries.size() <= 1
+                    ? Map.copyOf(entries)
+                    : Collections.unmodifiableMap(new LinkedHashMap<>(entries));
         }
 
         /** The value of that name. */

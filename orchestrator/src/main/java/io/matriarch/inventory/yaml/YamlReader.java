@@ -1,18 +1,13 @@
 package io.matriarch.inventory.yaml;
 
-import io.matriarch.inventory.yaml.YamlReading.Document;
 import io.matriarch.inventory.yaml.YamlReading.Flaw;
 import io.matriarch.inventory.yaml.YamlReading.Malformed;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.StreamReader;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Text to {@link YamlNode}s by the rules that Ansible's reader has: {@code off} is false, {@code 010} is eight, {@code <<}
@@ -23,6 +18,8 @@ public final class YamlReader {
     public static final int LARGEST_BYTES = 8 * 1024 * 1024;
     public static final int DEEPEST = 50;
 
+    private static final int LONGEST_QUOTE = 300;
+
     private YamlReader() {}
 
     /** Reads exactly one document. Nothing in the text can make this throw, recur without end or build objects. */
@@ -31,12 +28,11 @@ public final class YamlReader {
             return malformed(0, 0, "the file must not exceed %d MiB".formatted(LARGEST_BYTES >> 20));
         }
         try {
-            var root = compose(text);
-            return root == null ? malformed(1, 1, "the file is empty") : convert(root);
+            return new NodeConverter(new ParserImpl(new TextCursor(text), new LoaderOptions())).read();
         } catch (MarkedYAMLException e) {
             // Never e.getMessage(): it quotes the text around the problem, where a password may stand.
             var mark = e.getProblemMark();
-            var problem = e.getProblem() == null ? "not YAML" : e.getProblem();
+            var problem = e.getProblem() == null ? "not YAML" : shortened(e.getProblem());
             if (mark == null) {
                 return malformed(0, 0, "not valid YAML: " + problem);
             }
@@ -54,20 +50,8 @@ public final class YamlReader {
         }
     }
 
-    private static @org.jspecify.annotations.Nullable Node compose(String text) {
-        var options = new LoaderOptions();
-        options.setCodePointLimit(LARGEST_BYTES);
-        options.setNestingDepthLimit(DEEPEST);
-        options.setMaxAliasesForCollections(NodeConverter.MOST_NODES);
-        options.setProcessComments(false);
-        var parser = new ParserImpl(new StreamReader(text), options);
-        return new Composer(parser, new Resolver(), options).getSingleNode();
-    }
-
-    private static YamlReading convert(Node root) {
-        var converter = new NodeConverter();
-        var converted = converter.convert(root);
-        return converter.flaws().isEmpty() ? new Document(converted) : new Malformed(converter.flaws());
+    static String shortened(String text) {
+        return text.length() <= LONGEST_QUOTE ? text : text.substring(0, LONGEST_QUOTE) + "...";
     }
 
     private static Malformed malformed(int line, int column, String problem) {

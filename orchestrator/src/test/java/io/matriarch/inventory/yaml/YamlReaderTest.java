@@ -156,6 +156,20 @@ class YamlReaderTest {
                 .hasSize(3);
     }
 
+    @Test
+    void readsSupplementaryCharactersAndWindowsLineEnds() {
+        var face = Character.toString(0x1F600);
+        var entries = document("a: x@y # @\r\nb: '@'\r\nc: \"@\\n\"\r\n@: |\r\n  @\r\n".replace("@", face))
+                .entries();
+        assertThat(entries.keySet()).containsExactly("a", "b", "c", face);
+        assertThat(entries.values())
+                .containsExactly(
+                        new Scalar(Kind.STRING, "x" + face + "y", 1),
+                        new Scalar(Kind.STRING, face, 2),
+                        new Scalar(Kind.STRING, face + "\n", 3),
+                        new Scalar(Kind.STRING, face + "\n", 4));
+    }
+
     private static Mapping document(String text) {
         return switch (YamlReader.read(text)) {
             case Document document -> (Mapping) document.root();

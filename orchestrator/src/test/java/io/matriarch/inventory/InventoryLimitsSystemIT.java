@@ -1,0 +1,13 @@
+package io.matriarch.inventory;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(900)
+class InventoryLimitsSystemIT {
+
+    @Test
+    void everyShapeIsReadOrRefusedByALimitInASmallHeap() throws Exception {
+        InventoryLimitsIT.assertRead(LargeInventories.values());
+    }
+}
