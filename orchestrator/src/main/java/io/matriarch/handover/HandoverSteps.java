@@ -19,6 +19,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.secret.SystemPasswords;
+import io.matriarch.secret.internal.SecretRevisions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -127,7 +128,9 @@ public final class HandoverSteps implements HandoverWork {
                 state.settings(),
                 state.instances().values().stream().map(InstanceState::spec).toList());
         var passwords = new TreeMap<String, Secret>();
-        secrets.get(state.name(), SystemPasswords.REPLICATOR)
+        new SecretRevisions(secrets)
+                .view(state.name(), state.settings())
+                .get(SystemPasswords.REPLICATOR)
                 .ifPresent(password -> passwords.put(SystemPasswords.REPLICATOR, password));
         HandoverFailure.throwIfAny(AdoptionObstacles.of(spec, survey, passwords));
         if (survey.patroni().isPresent() != isFromPatroni(state)) {

@@ -22,17 +22,14 @@ import io.matriarch.inventory.TlsDefaults;
 import io.matriarch.inventory.UnsaidBackups;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
-import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Converging on an inventory: read it whole or refuse it whole, plan, keep the passwords, command each cluster. */
+/** Converging on an inventory: read it whole or refuse it whole, plan, command each cluster. */
 final class ApplyResource {
 
     /** An inventory of the largest size is longer as JSON: line ends, quotes and tabs take two bytes there. */
@@ -69,15 +66,17 @@ final class ApplyResource {
     private final ClusterGateway gateway;
     private final DeclaredSecrets secrets;
     private final Journal journal;
+    private final Placements placements;
     private final EtcdChoice etcd;
     private final InstantSource clock;
 
-    ApplyResource(ClusterGateway gateway, SecretStore secrets, Journal journal, EtcdChoice etcd, InstantSource clock) {
-        this.gateway = gateway;
-        this.secrets = new DeclaredSecrets(secrets);
+    ApplyResource(HttpPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
+        this.gateway = ports.gateway();
+        this.secrets = secrets;
         this.journal = journal;
-        this.etcd = etcd;
-        this.clock = clock;
+        this.placements = placements;
+        this.etcd = ports.etcd();
+        this.clock = ports.clock();
     }
 
     List<Route> routes() {
@@ -91,13 +90,16 @@ final class ApplyResource {
         var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
         var after = request.after().orElse("");
         return journal.async(() -> read(request))
-                .thenCompose(inventory -> gateway.all()
-                        .thenApply(views -> ApplyScope.checked(call.caller(), inventory, views))
-                        .thenCompose(views -> drifts(inventory, after.isEmpty() ? views : List.of())
-                                .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts))))
-                        .thenCompose(draft -> dryRun
-                                ? CompletableFuture.completedStage(draft.body(true, new TreeMap<>(), Optional.empty()))
-                                : carryOut(draft, by, after, until)))
+                .thenCompose(inventory -> placements.ofClusters(
+                        call.caller(),
+                        inventory.clusters().values(),
+                        dryRun,
+                        (views, conflicts) -> drifts(inventory, after.isEmpty() ? views : List.of())
+                                .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts, conflicts)))
+                                .thenCompose(draft -> dryRun
+                                        ? CompletableFuture.completedStage(
+                                                draft.body(true, new TreeMap<>(), Optional.empty()))
+                                        : carryOut(draft, by, after, until))))
                 .thenApply(body -> Answers.json(isUnderWay(body) ? 202 : 200, body));
     }
 
@@ -105,7 +107,8 @@ final class ApplyResource {
         return !body.dryRun() && body.changes();
     }
 
-    static Inventory read(ApplyRequest request) {
+    /** One at a time, because the limits bound the memory and the time of one reading. */
+    static synchronized Inventory read(ApplyRequest request) {
         return switch (InventoryParser.parse(
                 Shown.of(request.file()),
                 request.text(),
@@ -154,7 +157,11 @@ final class ApplyResource {
         });
     }
 
-    private Draft draft(Inventory declared, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
+    private Draft draft(
+            Inventory declared,
+            List<ClusterView> views,
+            SortedMap<ClusterName, DriftReport> drifts,
+            List<Placements.Conflict> conflicts) {
         var current = new TreeMap<ClusterName, ClusterState>();
         views.forEach(view -> current.put(view.state().name(), view.state()));
         var inventory = TlsDefaults.decided(UnsaidBackups.decided(declared, current), current);
@@ -163,13 +170,13 @@ final class ApplyResource {
         return switch (ApplyPlan.of(inventory, current, parameters, clock.instant())) {
             case ApplyPlan.Outcome.Contradicted contradicted -> throw refused(contradicted.errors());
             case ApplyPlan.Outcome.Planned planned -> {
+                refuseAny(conflicts, inventory.file());
                 var unheeded = new TreeMap<ClusterName, List<String>>();
-                current.keySet().stream()
-                        .flatMap(name -> inventory.cluster(name).stream())
-                        .forEach(cluster -> unheeded.put(cluster.spec().name(), secrets.unheeded(cluster)));
                 var changed = new TreeMap<ClusterName, List<String>>();
-                inventory.clusters().forEach((name, cluster) -> changed.put(name, secrets.changed(cluster)));
-                changed.keySet().retainAll(current.keySet());
+                current.forEach((name, state) -> inventory.cluster(name).ifPresent(cluster -> {
+                    unheeded.put(name, secrets.unheeded(cluster, state));
+                    changed.put(name, secrets.changed(cluster, state));
+                }));
                 yield new Draft(
                         inventory,
                         planned.plan(),
@@ -208,6 +215,12 @@ final class ApplyResource {
         return owners;
     }
 
+    static void refuseAny(List<Placements.Conflict> conflicts, String file) {
+        if (!conflicts.isEmpty()) {
+            throw refused(conflicts.stream().map(conflict -> conflict.in(file)).toList());
+        }
+    }
+
     static Rejection refused(List<InventoryError> errors) {
         return new Rejection(
                 Fault.INVALID_INVENTORY,
@@ -227,35 +240,21 @@ final class ApplyResource {
     }
 
     private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by, String after, Instant until) {
-        return journal.async(() -> kept(draft, after))
-                .thenCompose(specs -> Bounded.map(
-                                specs,
-                                COMMANDS_AT_ONCE,
-                                () -> clock.instant().isBefore(until),
-                                spec -> command(spec, by))
-                        .thenApply(told -> draft.body(
-                                false,
-                                answers(told, by),
-                                told.size() < specs.size()
-                                        ? Optional.of(told.getLast().cluster().value())
-                                        : Optional.empty())));
-    }
-
-    private CompletionStage<Told> command(ClusterSpec spec, Attribution by) {
-        return gateway.execute(spec.name(), new ClusterCommand.Apply(spec), by)
-                .thenApply(answer -> new Told(spec.name(), answer));
-    }
-
-    /** Keeps the secrets and returns what may be journaled. */
-    private List<ClusterSpec> kept(Draft draft, String after) {
-        var clusters = draft.inventory().clusters().values().stream()
-                .filter(declared -> declared.spec().name().value().compareTo(after) > 0)
-                .toList();
-        clusters.forEach(
-                declared -> secrets.begin(declared, journal.last(declared.spec().name())));
-        return clusters.stream()
-                .map(declared -> secrets.keep(declared, draft.owners()))
-                .toList();
+        var clusters = new TreeMap<>(draft.inventory().clusters());
+        clusters.keySet().removeIf(name -> name.value().compareTo(after) <= 0);
+        var commands = new ApplyCommands(clusters, draft.owners(), secrets, gateway, by);
+        return Bounded.map(
+                        List.copyOf(clusters.values()),
+                        COMMANDS_AT_ONCE,
+                        () -> clock.instant().isBefore(until),
+                        declared -> commands.send(declared)
+                                .thenApply(answer -> new Told(declared.spec().name(), answer)))
+                .thenApply(told -> draft.body(
+                        false,
+                        answers(told, by),
+                        told.size() < clusters.size()
+                                ? Optional.of(told.getLast().cluster().value())
+                                : Optional.empty()));
     }
 
     /** All have accepted, or a problem that names those that have not. */

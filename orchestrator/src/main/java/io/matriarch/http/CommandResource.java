@@ -39,7 +39,7 @@ final class CommandResource {
         this.gateway = gateway;
     }
 
-    List<Route> routes() {
+    List<Route> routes(Placements placements) {
         return List.of(
                 ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover)),
                 ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover)),
@@ -47,7 +47,7 @@ final class CommandResource {
                 ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume()))),
                 ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup)),
                 Route.post("/v1/clusters/{name}/restore", carryOut(CommandResource::restore)),
-                Route.post("/v1/clusters/{name}/instances", carryOut(CommandResource::addInstance)),
+                Route.post("/v1/clusters/{name}/instances", call -> place(call, placements)),
                 ofOperators(
                         "/v1/clusters/{name}/instances/{id}/restart",
                         carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance())))),
@@ -144,7 +144,13 @@ final class CommandResource {
         return name.map(value -> checked("/candidate", value, InstanceId::parse));
     }
 
-    private static ClusterCommand addInstance(Call call) {
+    private CompletionStage<HttpResponse> place(Call call, Placements placements) {
+        var command = addInstance(call);
+        return placements.ofInstance(
+                call.caller(), command.instance(), () -> carryOut(_ -> command).handle(call));
+    }
+
+    private static ClusterCommand.AddInstance addInstance(Call call) {
         var body = Bodies.read(call.allowing(), AddInstanceRequest.class);
         var role = body.role().map(CommandResource::role).orElse(DeclaredRole.REPLICA);
         var id = checked("/seq", body.seq(), call.cluster()::instance);

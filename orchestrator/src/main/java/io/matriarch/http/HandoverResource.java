@@ -21,7 +21,6 @@ import io.matriarch.inventory.ApplyPlan;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.TlsDefaults;
-import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -51,14 +50,16 @@ final class HandoverResource {
     private static final int MOST_HOSTS = 64;
 
     private final ClusterGateway gateway;
-    private final SecretStore secrets;
+    private final DeclaredSecrets secrets;
+    private final Placements placements;
     private final HandoverPlanner planner;
     private final InstantSource clock;
     private final Journal journal;
 
-    HandoverResource(HttpPorts ports, Journal journal) {
+    HandoverResource(HttpPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
         this.gateway = ports.gateway();
-        this.secrets = ports.secrets();
+        this.secrets = secrets;
+        this.placements = placements;
         this.planner = ports.handovers();
         this.clock = ports.clock();
         this.journal = journal;
@@ -107,11 +108,15 @@ final class HandoverResource {
     private CompletionStage<HttpResponse> adopt(Call call) {
         var request = Bodies.read(call.allowing(), ApplyRequest.class);
         var by = call.attribution();
+        var dryRun = request.dryRun().orElse(false);
         return gateway.all()
                 .thenCompose(views -> journal.async(() -> unmanaged(ApplyResource.read(request), views)))
-                .thenCompose(declared -> examined(() -> planner.adoption(declared.spec(), declared.ownPasswords()))
-                        .thenCompose(
-                                plan -> adopt(declared, plan, request.dryRun().orElse(false), by)));
+                .thenCompose(declared ->
+                        placements.ofClusters(call.caller(), List.of(declared), dryRun, (_, conflicts) -> {
+                            ApplyResource.refuseAny(conflicts, Shown.of(request.file()));
+                            return examined(() -> planner.adoption(declared.spec(), declared.ownPasswords()))
+                                    .thenCompose(plan -> adopt(declared, plan, dryRun, by));
+                        }));
     }
 
     private CompletionStage<HttpResponse> adopt(
@@ -122,13 +127,12 @@ final class HandoverResource {
         if (dryRun) {
             return CompletableFuture.completedStage(Answers.json(200, body));
         }
-        return journal.async(() -> {
-                    var store = new DeclaredSecrets(secrets);
-                    store.begin(declared, journal.last(name));
-                    plan.passwords().forEach((role, password) -> secrets.put(name, role, password));
-                    return store.keep(declared, new TreeMap<>());
-                })
-                .thenCompose(spec -> execute(name, new ClusterCommand.Adopt(spec, plan.fromPatroni()), body, by));
+        return respond(
+                secrets.propose(
+                        new DeclaredSecrets.Sources(declared, Optional.empty(), plan.passwords()),
+                        spec -> gateway.execute(name, new ClusterCommand.Adopt(spec, plan.fromPatroni()), by)),
+                body,
+                by);
     }
 
     /** The one cluster of the inventory that is not managed yet. Unlike a new one, it gets neither TLS nor backups by default. */
@@ -218,7 +222,12 @@ final class HandoverResource {
 
     private CompletionStage<HttpResponse> execute(
             ClusterName name, ClusterCommand command, HandoverBody plan, Attribution by) {
-        return gateway.execute(name, command, by).thenApply(answer -> switch (answer) {
+        return respond(gateway.execute(name, command, by), plan, by);
+    }
+
+    private static CompletionStage<HttpResponse> respond(
+            CompletionStage<CommandAnswer> decision, HandoverBody plan, Attribution by) {
+        return decision.thenApply(answer -> switch (answer) {
             case CommandAnswer.Refused refused -> throw refused(refused.refusal());
             case CommandAnswer.Accepted accepted ->
                 Answers.json(

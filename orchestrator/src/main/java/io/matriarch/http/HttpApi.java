@@ -13,6 +13,7 @@ import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,14 +62,15 @@ public final class HttpApi implements AutoCloseable {
     }
 
     private static List<Route> routes(HttpPorts ports, Journal journal, Metrics metrics, JournalResource backups) {
+        var secrets = new DeclaredSecrets(ports.secrets(), journal, SecureChance.system());
+        var placements = new Placements(ports.gateway(), journal, new HostAliases(InetAddress::getAllByName));
         var routes = new ArrayList<Route>();
         routes.addAll(new ProbeResource(ports.ready()).routes());
         routes.addAll(metrics.routes());
         routes.addAll(new ClusterResource(ports.gateway()).routes());
-        routes.addAll(
-                new ApplyResource(ports.gateway(), ports.secrets(), journal, ports.etcd(), ports.clock()).routes());
-        routes.addAll(new HandoverResource(ports, journal).routes());
-        routes.addAll(new CommandResource(ports.gateway()).routes());
+        routes.addAll(new ApplyResource(ports, journal, secrets, placements).routes());
+        routes.addAll(new HandoverResource(ports, journal, secrets, placements).routes());
+        routes.addAll(new CommandResource(ports.gateway()).routes(placements));
         routes.addAll(new MaintenanceResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(MajorUpgradeResource.routes(ports.gateway()));
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());

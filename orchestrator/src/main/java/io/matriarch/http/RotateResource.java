@@ -8,6 +8,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.secret.SystemPasswords;
+import io.matriarch.secret.internal.SecretRevisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,12 +17,12 @@ import java.util.stream.Collectors;
 final class RotateResource {
 
     private final ClusterGateway gateway;
-    private final SystemPasswords passwords;
+    private final SecretRevisions revisions;
     private final Journal journal;
 
     RotateResource(ClusterGateway gateway, SecretStore secrets, Journal journal) {
         this.gateway = gateway;
-        this.passwords = new SystemPasswords(secrets);
+        this.revisions = new SecretRevisions(secrets);
         this.journal = journal;
     }
 
@@ -53,7 +54,7 @@ final class RotateResource {
 
     private List<String> objections(ClusterState cluster, List<ClusterState> all) {
         var objections = new ArrayList<String>();
-        var keys = passwords.declared(cluster.name()).stream()
+        var keys = SystemPasswords.declaredIn(revisions.view(cluster.name(), cluster.settings())::get).stream()
                 .map(name -> name.equals(SystemPasswords.SUPERUSER) ? "pg_dbsu_password" : "pg_replication_password")
                 .collect(Collectors.joining(" and "));
         if (!keys.isEmpty()) {

@@ -299,7 +299,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                             "an instance cannot move to another host; it is on %s, remove it first"
                                     .formatted(address)));
             var tenant = tenants.get(declared.address());
-            if (tenant != null && !tenant.equals(declared.id())) {
+            if (tenant != null && !tenant.equals(declared.id()) && !present.equals(Optional.of(declared.address()))) {
                 add(declared.id().value(), declared.address().value(), "this host already runs %s".formatted(tenant));
             }
         }

@@ -149,7 +149,7 @@ final class InventoryKeys {
         declareContents();
         declareServices();
         declareMonitoringAndBackups();
-        NamedSetting.all().forEach(setting -> declare(named(setting)));
+        NamedSetting.all().stream().filter(NamedSetting::isInventoryKey).forEach(setting -> declare(named(setting)));
     }
 
     private static InventoryKey named(NamedSetting<?> setting) {

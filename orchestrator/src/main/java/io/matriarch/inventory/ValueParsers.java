@@ -83,6 +83,9 @@ final class ValueParsers {
     static SortedMap<String, String> named(TypedReader reader, HostVariables host) {
         var values = new TreeMap<String, String>();
         for (var setting : NamedSetting.all()) {
+            if (!setting.isInventoryKey()) {
+                continue;
+            }
             host.get(setting.key())
                     .filter(value -> !TypedReader.isNull(value))
                     .flatMap(value -> named(reader, setting, value))

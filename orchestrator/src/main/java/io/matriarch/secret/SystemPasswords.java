@@ -6,12 +6,17 @@ import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PasswordChange;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.PasswordRotation.Step;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.MetricsSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +32,11 @@ public final class SystemPasswords {
     private static final String PREVIOUS = "previous/" + REPLICATOR;
 
     /** Which of them the last applied inventory declares; no secret. */
-    private static final String DECLARED = "declared";
+    public static final String DECLARED = "declared";
+
+    private static final String ROTATION = "rotation/";
+    private static final String DONE = "done";
+    private static final List<String> ROTATED = List.of(REPLICATOR, SUPERUSER, MONITOR);
 
     private static final String GENERATED = "[\\w-]{32}";
 
@@ -45,7 +54,8 @@ public final class SystemPasswords {
             return Optional.empty();
         }
         step.filter(Step::switched).ifPresent(switched -> switchOnce(profile, switched));
-        var next = step.filter(first -> !first.switched()).map(first -> next(cluster, first, REPLICATOR));
+        var next = step.filter(first -> !first.switched() && !isDone(cluster, first))
+                .map(first -> next(cluster, first, REPLICATOR));
         var others = Stream.concat(next.stream(), secrets.get(cluster, PREVIOUS).stream())
                 .toList();
         return Optional.of(new PasswordChange(step.map(Step::mark).orElse(""), others))
@@ -54,23 +64,33 @@ public final class SystemPasswords {
 
     private void switchOnce(NodeProfile profile, Step step) {
         var cluster = profile.instance().cluster();
-        if (secrets.get(cluster, name(step, "done")).isPresent()) {
+        if (isDone(cluster, step)) {
             return;
         }
         var replication = next(cluster, step, REPLICATOR);
+        var superuser = next(cluster, step, SUPERUSER);
+        var monitor = next(cluster, step, MONITOR);
+        // Another caller may have finished and deleted the real ones meanwhile; then these were generated just now.
+        if (!isDone(cluster, step)) {
+            switchTo(profile, step, replication, superuser, monitor);
+        }
+        markDone(cluster, step);
+    }
+
+    private void switchTo(NodeProfile profile, Step step, Secret replication, Secret superuser, Secret monitor) {
+        var cluster = profile.instance().cluster();
         secrets.get(cluster, REPLICATOR)
                 .filter(current -> !current.equals(replication))
                 .ifPresent(current -> secrets.put(cluster, PREVIOUS, current));
         secrets.put(cluster, REPLICATOR, replication);
-        secrets.put(cluster, SUPERUSER, next(cluster, step, SUPERUSER));
+        secrets.put(cluster, SUPERUSER, superuser);
         var declaredMeanwhile = profile.settings()
                 .role(MetricsSpec.ROLE.name())
                 .filter(role -> role.passwordRevision() > 0)
                 .isPresent();
         if (step.roles().contains(MetricsSpec.ROLE.name()) && !declaredMeanwhile) {
-            secrets.put(cluster, MONITOR, next(cluster, step, MONITOR));
+            secrets.put(cluster, MONITOR, monitor);
         }
-        markDone(cluster, step);
     }
 
     /** A host's configuration is newer than the journal, whose own rotation must then not replace the host's passwords. */
@@ -85,19 +105,50 @@ public final class SystemPasswords {
 
     /** @param names of {@link #SUPERUSER} and {@link #REPLICATOR}, those whose passwords the inventory has */
     public void recordDeclared(ClusterName cluster, Collection<String> names) {
-        secrets.put(cluster, DECLARED, new Secret(String.join(" ", names)));
+        secrets.put(cluster, DECLARED, declaration(names));
+    }
+
+    /** The value of {@link #DECLARED}. */
+    public static Secret declaration(Collection<String> names) {
+        return new Secret(String.join(" ", names));
     }
 
     /** As last recorded. Where an earlier release has applied the inventory, those that do not look generated. */
     public List<String> declared(ClusterName cluster) {
-        var recorded = secrets.get(cluster, DECLARED)
-                .map(names -> List.of(names.value().split(" ", -1)));
+        return declaredIn(name -> secrets.get(cluster, name));
+    }
+
+    /** The same for a cluster's secrets by name. */
+    public static List<String> declaredIn(Function<String, Optional<Secret>> secrets) {
+        var recorded =
+                secrets.apply(DECLARED).map(names -> List.of(names.value().split(" ", -1)));
         return Stream.of(SUPERUSER, REPLICATOR)
                 .filter(name -> recorded.map(names -> names.contains(name))
-                        .orElseGet(() -> secrets.get(cluster, name)
+                        .orElseGet(() -> secrets.apply(name)
                                 .filter(password -> !password.value().matches(GENERATED))
                                 .isPresent()))
                 .toList();
+    }
+
+    /** The names of passwords that no rotation needs: of an aborted one that has a successor, or left by a crash or an earlier release. */
+    public SortedMap<ClusterName, List<String>> leftovers(Function<ClusterName, ClusterState> states) {
+        var all = new TreeMap<>(secrets.names(ROTATION));
+        all.replaceAll((cluster, names) -> {
+            var needed = states.apply(cluster)
+                    .rotation()
+                    .map(PasswordRotation::step)
+                    .filter(step -> !names.contains(name(step, DONE)))
+                    .map(step -> name(step, ""));
+            return names.stream()
+                    .filter(name -> !name.endsWith("/" + DONE)
+                            && needed.filter(name::startsWith).isEmpty())
+                    .toList();
+        });
+        return all;
+    }
+
+    private boolean isDone(ClusterName cluster, Step step) {
+        return secrets.get(cluster, name(step, DONE)).isPresent();
     }
 
     private Secret next(ClusterName cluster, Step step, String role) {
@@ -105,10 +156,11 @@ public final class SystemPasswords {
     }
 
     private void markDone(ClusterName cluster, Step step) {
-        secrets.put(cluster, name(step, "done"), new Secret("yes"));
+        secrets.put(cluster, name(step, DONE), new Secret("yes"));
+        ROTATED.forEach(role -> secrets.delete(cluster, name(step, role)));
     }
 
     private static String name(Step step, String part) {
-        return "rotation/%s/%s".formatted(step.operation().value(), part);
+        return ROTATION + step.operation().value() + "/" + part;
     }
 }

@@ -3,8 +3,10 @@ package io.matriarch.server;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.Pause;
+import io.matriarch.secret.internal.UnusedSecrets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Forgets the secrets of clusters once they are removed with their data. The journal says which ones, so it does not matter who was there
- * when it happened, or that somebody died before this was done.
+ * when it happened, or that somebody died before this was done. It also sweeps {@link UnusedSecrets}.
  */
 final class Forgetting implements AutoCloseable {
 
@@ -25,6 +27,10 @@ final class Forgetting implements AutoCloseable {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(30);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
+    /** Five minutes, which is longer than any request. */
+    private static final int LOOKS_BETWEEN_SWEEPS = 10;
+
+    private final UnusedSecrets unused;
     private final ClusterGateway clusters;
     private final EventLog log;
     private final SecretStore secrets;
@@ -39,6 +45,7 @@ final class Forgetting implements AutoCloseable {
         this.log = log;
         this.secrets = secrets;
         this.pause = pause;
+        this.unused = new UnusedSecrets(secrets);
         this.thread = Thread.ofVirtual().name("forgetting").unstarted(this::run);
     }
 
@@ -50,21 +57,25 @@ final class Forgetting implements AutoCloseable {
 
     private void run() {
         try {
-            while (true) {
+            for (var looks = 1L; ; looks++) {
                 pause.pause(BETWEEN_LOOKS);
-                look();
+                look(looks % LOOKS_BETWEEN_SWEEPS == 0);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void look() throws InterruptedException {
+    private void look(boolean sweep) throws InterruptedException {
         try {
+            var states = new TreeMap<ClusterName, ClusterState>();
             for (var asked : answer(clusters.each()).entrySet()) {
-                if (answer(asked.getValue()).isEmpty()) {
-                    seeTo(asked.getKey());
-                }
+                answer(asked.getValue())
+                        .ifPresentOrElse(view -> states.put(asked.getKey(), view.state()), () -> seeTo(asked.getKey()));
+            }
+            if (sweep) {
+                unused.sweep(cluster -> states.computeIfAbsent(
+                        cluster, _ -> log.at(cluster, Long.MAX_VALUE).state()));
             }
         } catch (ExecutionException | TimeoutException | RuntimeException later) {
             LOG.debug("secret cleanup of removed clusters is incomplete", later);

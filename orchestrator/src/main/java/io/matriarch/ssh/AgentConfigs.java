@@ -15,6 +15,7 @@ import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.secret.SystemPasswords;
+import io.matriarch.secret.internal.SecretRevisions;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,22 +48,25 @@ final class AgentConfigs {
     }
 
     private AgentConfig declared(NodeProfile profile) {
+        var revisions = new SecretRevisions(secrets);
+        revisions.activate(profile.instance().cluster(), profile.settings());
+        var revision = revisions.view(profile.instance().cluster(), profile.settings());
         var change = new SystemPasswords(secrets).advance(profile);
-        var config = withRestApi(withCurrentPasswords(profile), profile);
+        var config = withRestApi(withCurrentPasswords(profile, revision), profile, revision);
         return change.map(config::with).orElse(config);
     }
 
-    private AgentConfig withRestApi(AgentConfig config, NodeProfile profile) {
+    private AgentConfig withRestApi(AgentConfig config, NodeProfile profile, SecretRevisions.View revision) {
         return profile.settings()
                 .declared(NamedSetting.REST_USER)
-                .flatMap(user -> secrets.get(profile.instance().cluster(), SecretNames.REST_API)
+                .flatMap(user -> revision.get(SecretNames.REST_API)
                         .map(password -> new PatroniApi(
                                 user, password, profile.schedules().orElse(List.of()))))
                 .map(config::with)
                 .orElse(config);
     }
 
-    private AgentConfig withCurrentPasswords(NodeProfile profile) {
+    private AgentConfig withCurrentPasswords(NodeProfile profile, SecretRevisions.View revision) {
         var cluster = profile.instance().cluster();
         return new AgentConfig(
                 profile.instance(),
@@ -71,13 +75,13 @@ final class AgentConfigs {
                 installation.binDirectory(),
                 installation.etcd().endpoints(profile.settings().etcdEndpoints()),
                 profile.lease(),
-                profile.settings(),
+                SecretRevisions.withoutId(profile.settings()),
                 profile.members(),
                 secrets.getOrCreate(cluster, "postgres"),
                 secrets.getOrCreate(cluster, "replicator"),
-                rolePasswords(profile),
-                backupSecrets(profile),
-                Optional.of(baselines(profile)).filter(some -> !some.isEmpty()),
+                rolePasswords(profile, revision),
+                backupSecrets(profile, revision),
+                Optional.of(baselines(profile, revision)).filter(some -> !some.isEmpty()),
                 profile.former(),
                 Optional.of(profile.paused()).filter(paused -> paused),
                 Optional.of(installation.etcd().access(profile.settings().etcdEndpoints()))
@@ -85,40 +89,38 @@ final class AgentConfigs {
                 Optional.of(profile.handsOff()).filter(on -> on));
     }
 
-    private SortedMap<RoleName, Secret> rolePasswords(NodeProfile profile) {
+    private SortedMap<RoleName, Secret> rolePasswords(NodeProfile profile, SecretRevisions.View revision) {
         var passwords = new TreeMap<RoleName, Secret>();
         var cluster = profile.instance().cluster();
         var watched = profile.settings().around().metrics().isPresent();
         for (var role : profile.settings().allRoles()) {
             var name = SecretNames.of(role.name());
             if (watched && role.name().equals(MetricsSpec.ROLE.name())) {
-                passwords.put(role.name(), secrets.getOrCreate(cluster, name));
+                passwords.put(role.name(), revision.get(name).orElseGet(() -> secrets.getOrCreate(cluster, name)));
             } else if (role.passwordRevision() > 0) {
-                secrets.get(cluster, name).ifPresent(password -> passwords.put(role.name(), password));
+                revision.get(name).ifPresent(password -> passwords.put(role.name(), password));
             }
         }
         return passwords;
     }
 
-    private SortedMap<DatabaseName, Secret> baselines(NodeProfile profile) {
+    private SortedMap<DatabaseName, Secret> baselines(NodeProfile profile, SecretRevisions.View revision) {
         var baselines = new TreeMap<DatabaseName, Secret>();
         profile.settings().databases().stream()
                 .filter(spec ->
                         spec.more().creation().flatMap(Creation::baseline).isPresent())
                 .map(DatabaseSpec::name)
-                .forEach(name -> secrets.get(profile.instance().cluster(), SecretNames.baseline(name))
-                        .ifPresent(sql -> baselines.put(name, sql)));
+                .forEach(name -> revision.get(SecretNames.baseline(name)).ifPresent(sql -> baselines.put(name, sql)));
         return baselines;
     }
 
-    private Optional<BackupSecrets> backupSecrets(NodeProfile profile) {
-        var cluster = profile.instance().cluster();
+    private Optional<BackupSecrets> backupSecrets(NodeProfile profile, SecretRevisions.View revision) {
         return profile.settings()
                 .around()
                 .backups()
                 .map(backups -> new BackupSecrets(
-                        backups.s3().flatMap(_ -> secrets.get(cluster, SecretNames.BACKUP_ACCESS)),
-                        backups.cipherRevision().flatMap(_ -> secrets.get(cluster, SecretNames.BACKUP_CIPHER))))
+                        backups.s3().flatMap(_ -> revision.get(SecretNames.BACKUP_ACCESS)),
+                        backups.cipherRevision().flatMap(_ -> revision.get(SecretNames.BACKUP_CIPHER))))
                 .filter(some -> !some.equals(BackupSecrets.NONE));
     }
 }

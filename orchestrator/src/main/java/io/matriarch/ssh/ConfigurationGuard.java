@@ -12,6 +12,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.secret.SystemPasswords;
+import io.matriarch.secret.internal.SecretRevisions;
 import io.matriarch.tls.CertificateAuthority;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -73,6 +74,7 @@ public final class ConfigurationGuard {
     }
 
     void inspect(NodeProfile profile, Optional<HostConfiguration> found) {
+        new SecretRevisions(secrets).activate(profile.instance().cluster(), profile.settings());
         var own = found.filter(host -> host.config().instance().equals(profile.instance()));
         own.ifPresent(host -> certificates.ifPresent(all -> all.inspect(host.config())));
         own.filter(host -> !isReplaceable(profile, host)).ifPresent(host -> keep(profile, host));

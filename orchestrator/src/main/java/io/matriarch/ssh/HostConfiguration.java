@@ -10,6 +10,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.secret.internal.SecretRevisions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,10 +75,14 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
     }
 
     private boolean declares(ClusterSettings settings, List<Member> members, boolean paused, boolean handsOff) {
-        return config.settings().equals(settings)
+        return hasSettings(settings)
                 && config.members().equals(members)
                 && isPaused() == paused
                 && config.keepsHandsOff() == handsOff;
+    }
+
+    private boolean hasSettings(ClusterSettings settings) {
+        return SecretRevisions.withoutId(config.settings()).equals(SecretRevisions.withoutId(settings));
     }
 
     private boolean isPaused() {
@@ -89,7 +94,7 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
         if (hasOtherPasswords) {
             differences.add("other system passwords");
         }
-        if (!config.settings().equals(profile.settings())) {
+        if (!hasSettings(profile.settings())) {
             differences.add("other settings or role passwords");
         }
         if (!config.members().equals(profile.members())) {

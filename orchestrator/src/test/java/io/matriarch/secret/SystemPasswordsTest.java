@@ -8,13 +8,17 @@ import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PasswordChange;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.PasswordRotation.Step;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.PasswordRotationStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.testing.MemorySecrets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -92,6 +96,25 @@ class SystemPasswordsTest {
 
         passwords.recordDeclared(CLUSTER, List.of());
         assertThat(passwords.declared(CLUSTER)).isEmpty();
+    }
+
+    @Test
+    void aRotationKeepsNoCopyOfItsPasswords() {
+        passwords.advance(profile("first", false));
+        passwords.advance(profile("first", true));
+        passwords.advance(profile("first", false));
+        assertThat(secrets.names("rotation/").get(CLUSTER)).containsExactly("rotation/first/done");
+    }
+
+    @Test
+    void onlyThePasswordOfTheJournalsLastRotationIsStillNeeded() {
+        passwords.advance(profile("aborted", false));
+        passwords.advance(profile("running", false));
+        var state = ClusterState.unknown(CLUSTER)
+                .evolve(new ClusterRegistered(CLUSTER, ClusterSettings.defaults(), Instant.EPOCH))
+                .evolve(new PasswordRotationStarted(
+                        new OperationId("running"), List.of(), Optional.empty(), Instant.EPOCH));
+        assertThat(passwords.leftovers(_ -> state).get(CLUSTER)).containsExactly("rotation/aborted/replicator");
     }
 
     private List<Secret> others(NodeProfile profile) {

@@ -27,13 +27,18 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.secret.internal.SecretRevisions;
 import io.matriarch.testing.MemorySecrets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ConfigurationGuardTest {
@@ -147,6 +152,25 @@ final class ConfigurationGuardTest {
     void aDamagedFileIsNoEvidence() {
         assertThat(HostConfiguration.of(new Answer(Optional.of(0), "modified 1\nconfig {\"inst", "")))
                 .isEmpty();
+    }
+
+    @Test
+    void anAgentGetsTheRevisionThatItsProfileNames() {
+        var settings = OLD.withNamed(new TreeMap<>(Map.of("patroni_username", "admin")));
+        var random = new Random(1);
+        var staged = Stream.of("hunter1", "hunter2", "hunter3")
+                .map(password -> new TreeMap<>(Map.of(SecretNames.REST_API, new Secret(password))))
+                .map(declared ->
+                        new SecretRevisions(secrets).stage(CLUSTER, settings, declared, new TreeMap<>(), random))
+                .toList();
+
+        assertThat(AgentJson.write(issue(secrets, staged.get(1)))).contains("hunter2");
+        assertThat(AgentJson.write(issue(secrets, staged.get(0))))
+                .as("an orchestrator that is behind")
+                .contains("hunter1");
+        assertThat(AgentJson.write(issue(secrets, staged.get(1))))
+                .contains("hunter2")
+                .doesNotContain("secrets_revision");
     }
 
     private void backUp() {

@@ -3,8 +3,11 @@ package io.matriarch.testing;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Passwords in memory. */
@@ -38,6 +41,28 @@ public final class MemorySecrets implements SecretStore {
         forgotten.put(cluster, sequence);
         secrets.keySet().removeIf(key -> key.startsWith(cluster + "/"));
         revisions.keySet().removeIf(key -> key.startsWith(cluster + "/"));
+    }
+
+    @Override
+    public synchronized void delete(ClusterName cluster, String name) {
+        secrets.remove(key(cluster, name));
+        revisions.remove(key(cluster, name));
+    }
+
+    @Override
+    public synchronized SortedMap<ClusterName, List<String>> names(String prefix) {
+        var names = new TreeMap<ClusterName, List<String>>();
+        secrets.keySet().stream()
+                .map(key -> key.split("/", 2))
+                .filter(parts -> parts[1].startsWith(prefix))
+                .forEach(parts -> names.computeIfAbsent(new ClusterName(parts[0]), _ -> new ArrayList<>())
+                        .add(parts[1]));
+        return names;
+    }
+
+    /** A copy of everything. */
+    public synchronized Map<String, Secret> all() {
+        return new TreeMap<>(secrets);
     }
 
     private static String key(ClusterName cluster, String name) {

@@ -29,6 +29,7 @@ import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -192,6 +193,24 @@ abstract class JournalContract {
             var values =
                     threads.invokeAll(attempts).stream().map(Future::resultNow).collect(Collectors.toSet());
             assertThat(values).singleElement().asString().matches("[A-Za-z0-9_-]{32}");
+        }
+    }
+
+    @Test
+    void secretsAreSetConditionallyListedAndDeleted() {
+        try (var database = JournalDatabase.open(config)) {
+            var store = new JdbcSecretStore(database.dataSource(), new SecureRandom());
+            store.getOrCreate("a/key", () -> new Secret("of the installation"));
+            store.putIfAbsent(CLUSTER, "a/1", new Secret("one"));
+            store.putIfAbsent(CLUSTER, "a/1", new Secret("late"));
+            store.replace(CLUSTER, "a/1", new Secret("one"), new Secret("two"));
+            store.replace(CLUSTER, "a/1", new Secret("one"), new Secret("late"));
+            assertThat(store.get(CLUSTER, "a/1")).contains(new Secret("two"));
+
+            store.put(OTHER, "a/1", new Secret("one"));
+            store.put(OTHER, "b/1", new Secret("one"));
+            store.delete(CLUSTER, "a/1");
+            assertThat(store.names("a/")).isEqualTo(Map.of(OTHER, List.of("a/1")));
         }
     }
 

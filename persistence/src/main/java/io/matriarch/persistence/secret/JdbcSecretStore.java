@@ -7,8 +7,12 @@ import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
@@ -35,6 +39,11 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
 
     private static final String DELETE =
             "DELETE FROM \"matriarch_secret\" WHERE \"cluster_name\" = ? AND \"secret_name\" <> ?";
+
+    private static final String DELETE_ONE =
+            "DELETE FROM \"matriarch_secret\" WHERE \"cluster_name\" = ? AND \"secret_name\" = ?";
+    private static final String NAMES = "SELECT \"cluster_name\", \"secret_name\" FROM \"matriarch_secret\""
+            + " WHERE \"cluster_name\" <> ? AND LEFT(\"secret_name\", ?) = ? ORDER BY 1, 2";
 
     private final Transactions transactions;
     private final SecureRandom random;
@@ -64,8 +73,8 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
 
     private Secret getOrInsert(String owner, String name, Supplier<Secret> create) {
         return read(owner, name).orElseGet(() -> {
-            insertUnlessThere(owner, name, create.get());
-            return read(owner, name).orElseThrow(() -> forgottenMeanwhile(owner, name));
+            var created = create.get();
+            return insertUnlessThere(owner, name, created) ? created : getOrInsert(owner, name, () -> created);
         });
     }
 
@@ -86,6 +95,50 @@ public final class JdbcSecretStore implements SecretStore, InstallationSecrets {
                 ? 1
                 : transactions.run(
                         "write secret " + name, connection -> revise(connection, cluster.value(), name, secret));
+    }
+
+    @Override
+    public void putIfAbsent(ClusterName cluster, String name, Secret secret) {
+        insertUnlessThere(cluster.value(), name, secret);
+    }
+
+    @Override
+    public void replace(ClusterName cluster, String name, Secret expected, Secret secret) {
+        transactions.run("write secret " + name, connection -> {
+            var last = find(connection, SELECT + " FOR UPDATE", cluster.value(), name);
+            return last.map(Revised::secret).filter(expected::equals).isPresent()
+                    ? revise(connection, cluster.value(), name, secret)
+                    : 0;
+        });
+    }
+
+    @Override
+    public void delete(ClusterName cluster, String name) {
+        transactions.run("delete secret " + name, connection -> {
+            try (var statement = connection.prepareStatement(DELETE_ONE)) {
+                key(statement, cluster.value(), name);
+                return statement.executeUpdate();
+            }
+        });
+    }
+
+    @Override
+    public SortedMap<ClusterName, List<String>> names(String prefix) {
+        return transactions.run("list secrets", connection -> {
+            try (var statement = connection.prepareStatement(NAMES)) {
+                statement.setString(1, INSTALLATION);
+                statement.setInt(2, prefix.length());
+                statement.setString(3, prefix);
+                var names = new TreeMap<ClusterName, List<String>>();
+                try (var rows = statement.executeQuery()) {
+                    while (rows.next()) {
+                        names.computeIfAbsent(new ClusterName(rows.getString(1)), _ -> new ArrayList<>())
+                                .add(rows.getString(2));
+                    }
+                }
+                return names;
+            }
+        });
     }
 
     /** Whoever is second finds the new mark, or waits for the first to set it. */

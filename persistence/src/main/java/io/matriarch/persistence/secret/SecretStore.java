@@ -2,7 +2,10 @@ package io.matriarch.persistence.secret;
 
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Passwords of clusters, with a revision that counts their changes. Calls block; not for actors. */
 public interface SecretStore {
@@ -21,4 +24,28 @@ public interface SecretStore {
      * @param sequence of the last event of the one that is gone
      */
     void forget(ClusterName cluster, long sequence);
+
+    /** Sets a secret unless it has one. A store that is shared does this atomically. */
+    default void putIfAbsent(ClusterName cluster, String name, Secret secret) {
+        if (get(cluster, name).isEmpty()) {
+            put(cluster, name, secret);
+        }
+    }
+
+    /** Sets a secret if its value is {@code expected}. A store that is shared does this atomically. */
+    default void replace(ClusterName cluster, String name, Secret expected, Secret secret) {
+        if (get(cluster, name).filter(expected::equals).isPresent()) {
+            put(cluster, name, secret);
+        }
+    }
+
+    /** Deletes a secret, if it exists. A store that cannot delete one overwrites it with the empty text. */
+    default void delete(ClusterName cluster, String name) {
+        get(cluster, name).ifPresent(value -> replace(cluster, name, value, new Secret("")));
+    }
+
+    /** The names that begin with {@code prefix}, of all clusters; none in a store that cannot list them. */
+    default SortedMap<ClusterName, List<String>> names(String prefix) {
+        return new TreeMap<>();
+    }
 }

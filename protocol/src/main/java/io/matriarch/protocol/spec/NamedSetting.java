@@ -163,9 +163,21 @@ public record NamedSetting<T>(
             "an absolute path",
             NamedSetting::path);
 
+    public static final NamedSetting<String> SECRETS_REVISION = declare(
+            "secrets_revision",
+            "",
+            "Which revision of the cluster's secrets is in force.",
+            "16 hexadecimal digits",
+            matching("[0-9a-f]{16}"));
+
+    /** False for one that the orchestrator sets, and that an inventory cannot declare. */
+    public boolean isInventoryKey() {
+        return !equals(SECRETS_REVISION);
+    }
+
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
-        return List.of(CROSS_ZONE_SYNC, PREFERRED_ZONE, TLS, TLS_NAMES, REST_TLS, REST_USER)
+        return List.of(CROSS_ZONE_SYNC, PREFERRED_ZONE, TLS, TLS_NAMES, REST_TLS, REST_USER, SECRETS_REVISION)
                 .contains(this);
     }
 

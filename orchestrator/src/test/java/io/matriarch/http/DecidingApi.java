@@ -1,0 +1,70 @@
+package io.matriarch.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.id.ClusterName;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The API over clusters that record what is applied to them. */
+final class DecidingApi implements AutoCloseable {
+
+    final TestApi server = TestApi.empty();
+
+    DecidingApi() throws Exception {
+        server.clusters.react(this::accept);
+    }
+
+    CompletionStage<CommandAnswer> accept(ClusterName cluster, ClusterCommand command) {
+        var events = new ArrayList<ClusterEvent>();
+        if (command instanceof ClusterCommand.Apply(var spec)) {
+            events.add(
+                    server.clusters.sequence(cluster) == 0
+                            ? new ClusterRegistered(cluster, spec.settings(), TestApi.START)
+                            : new ClusterReconfigured(spec.settings(), TestApi.START));
+            spec.instances().stream()
+                    .filter(instance -> state(cluster).instance(instance.id()).isEmpty())
+                    .forEach(instance -> events.add(new InstanceAdded(instance, TestApi.START)));
+        }
+        return server.clusters.accepted(cluster, null, events.toArray(ClusterEvent[]::new));
+    }
+
+    ClusterState state(ClusterName cluster) {
+        return server.clusters.at(cluster, Long.MAX_VALUE).state();
+    }
+
+    /** The line of a cluster with one host. */
+    static String cluster(String name, String address, String variables) {
+        return "'%s': {pg_cluster: %s, pg_seq: 1, pg_role: primary, %s},".formatted(address, name, variables);
+    }
+
+    static String inventory(String hosts) {
+        return "all: {hosts: {" + hosts + "}}";
+    }
+
+    TestApi.Reply send(String path, String hosts, boolean dryRun) throws Exception {
+        return server.post(
+                path,
+                new ObjectMapper()
+                        .writeValueAsString(Map.of("file", "test.yml", "text", inventory(hosts), "dryRun", dryRun)));
+    }
+
+    void apply(String hosts, int status) throws Exception {
+        var reply = send("/v1/apply", hosts, false);
+        assertThat(reply.status()).as(reply.response().body()).isEqualTo(status);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
