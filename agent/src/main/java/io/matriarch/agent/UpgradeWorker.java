@@ -10,12 +10,14 @@ import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeMessage.Answer;
 import io.matriarch.protocol.upgrade.UpgradeMessage.Chunk;
 import io.matriarch.protocol.upgrade.UpgradeMessage.Order;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the steps of a major upgrade, one at a time and beside {@link AgentDecider}. A step that changes the data directory starts only while
  * the agent has stored a hold of the order's epoch and PostgreSQL is down; the orchestrator lifts the hold only after the answer. A new
- * order interrupts the step before it.
+ * order interrupts the step before it. A failure holds for one epoch: the same order in a later one runs the step again.
  */
 final class UpgradeWorker {
 
@@ -35,8 +37,16 @@ final class UpgradeWorker {
     /** An orchestrator that is being replaced passes nothing on for a while. */
     private static final int CHUNK_REQUESTS = 60;
 
+    /** Unanswered although an orchestrator was there to pass them on: then the host that has the files is taken as lost. */
+    private static final int RELAYED_CHUNK_REQUESTS = 5;
+
     private final UpgradeSteps steps;
     private final Consumer<FromAgent> tell;
+    private final Duration chunkTimeout;
+
+    /** An orchestrator repeats its order every few seconds, which shows that it is there. */
+    private final AtomicBoolean orderHeard = new AtomicBoolean();
+
     private final BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(8);
 
     private @Nullable AgentState state;
@@ -44,8 +54,14 @@ final class UpgradeWorker {
     private @Nullable Order running;
     private @Nullable Thread thread;
     private @Nullable Answer answer;
+    private boolean interrupted;
 
     UpgradeWorker(UpgradeSteps steps, Consumer<FromAgent> tell) {
+        this(steps, tell, CHUNK_TIMEOUT);
+    }
+
+    UpgradeWorker(UpgradeSteps steps, Consumer<FromAgent> tell, Duration chunkTimeout) {
+        this.chunkTimeout = chunkTimeout;
         this.steps = steps;
         this.tell = tell;
     }
@@ -53,6 +69,9 @@ final class UpgradeWorker {
     /** Called after each step of the agent. */
     synchronized void consider(AgentState next) {
         state = next;
+        if (running != null && next.config().keepsHandsOff() && writesToServer(running.step())) {
+            interrupt();
+        }
         pursue();
     }
 
@@ -76,17 +95,38 @@ final class UpgradeWorker {
         if (state != null && next.epoch().isBefore(state.pledge().accepted())) {
             return;
         }
+        if (order != null
+                && order.upgrade().equals(next.upgrade())
+                && next.epoch().isBefore(order.epoch())) {
+            return;
+        }
+        orderHeard.set(true);
         if (!isSameStep(order, next)) {
             answer = null;
-            if (thread != null) {
-                thread.interrupt();
-            }
+            interrupt();
+        } else if (answer != null && answer.result().failure().isPresent() && !isSameEpoch(order, next)) {
+            answer = null;
         }
         order = next;
         if (answer != null) {
             tell.accept(new FromAgent.Upgrade(answer));
         }
         pursue();
+    }
+
+    private void interrupt() {
+        if (thread != null && !interrupted) {
+            interrupted = true;
+            thread.interrupt();
+        }
+    }
+
+    private static boolean writesToServer(UpgradeStep step) {
+        return step == UpgradeStep.ANALYZE || step == UpgradeStep.EXTENSIONS;
+    }
+
+    private static boolean isSameEpoch(@Nullable Order one, Order other) {
+        return one != null && one.epoch().equals(other.epoch());
     }
 
     private static boolean isSameStep(@Nullable Order one, Order other) {
@@ -99,11 +139,16 @@ final class UpgradeWorker {
         if (next == null || now == null || answer != null || running != null || !mayRun(next, now)) {
             return;
         }
+        interrupted = false;
         running = next;
         thread = Thread.ofVirtual().name("upgrade").start(() -> ended(next, run(next, now.config())));
     }
 
     private static boolean mayRun(Order order, AgentState state) {
+        if (state.config().keepsHandsOff()
+                && (writesToServer(order.step()) || order.step().needsStoppedServer())) {
+            return false;
+        }
         return !order.step().needsStoppedServer()
                 || (state.pledge().hold().isPresent()
                         && state.pledge().accepted().equals(order.epoch())
@@ -129,7 +174,8 @@ final class UpgradeWorker {
                 result.failure().map(why -> "failed: " + why).orElse("done"));
         running = null;
         thread = null;
-        if (isSameStep(order, done)) {
+        var isOutdatedFailure = result.failure().isPresent() && (interrupted || !isSameEpoch(order, done));
+        if (isSameStep(order, done) && !isOutdatedFailure) {
             answer = new Answer(done.upgrade(), result);
             tell.accept(new FromAgent.Upgrade(answer));
         }
@@ -138,12 +184,17 @@ final class UpgradeWorker {
 
     private byte[] fetch(Order of, InstanceId self, long offset) throws IOException {
         try {
-            for (var request = 0; request < CHUNK_REQUESTS; request++) {
+            var relayed = 0;
+            orderHeard.set(false);
+            for (var request = 0; request < CHUNK_REQUESTS && relayed < RELAYED_CHUNK_REQUESTS; request++) {
                 tell.accept(new FromAgent.Upgrade(new UpgradeMessage.Fetch(of.upgrade(), self, offset)));
                 for (var chunk = nextChunk(); chunk != null; chunk = nextChunk()) {
                     if (chunk.upgrade().equals(of.upgrade()) && chunk.offset() == offset) {
                         return Base64.getDecoder().decode(chunk.base64());
                     }
+                }
+                if (orderHeard.getAndSet(false)) {
+                    relayed++;
                 }
             }
         } catch (InterruptedException superseded) {
@@ -153,6 +204,6 @@ final class UpgradeWorker {
     }
 
     private @Nullable Chunk nextChunk() throws InterruptedException {
-        return chunks.poll(CHUNK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return chunks.poll(chunkTimeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 }
