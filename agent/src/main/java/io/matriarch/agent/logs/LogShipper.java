@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+import io.matriarch.agent.internal.Redaction;
 import io.matriarch.agent.logs.LogTail.Piece;
 import io.matriarch.agent.rest.MetricsPort;
 import io.matriarch.agent.sidecar.Troubles;

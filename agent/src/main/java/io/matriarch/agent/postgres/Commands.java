@@ -1,10 +1,7 @@
 package io.matriarch.agent.postgres;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +16,8 @@ public final class Commands {
     /** An answer is of use only as a whole: pgBackRest's about its backups has half a thousand characters for each, and more. */
     private static final int MOST_OUTPUT = 64 << 20;
 
+    private static final int SHORT_OUTPUT = 256 << 10;
+
     /** Of what is said beside it the end is kept, for an error is there. */
     private static final int MOST_ERRORS = 32 << 10;
 
@@ -28,10 +27,21 @@ public final class Commands {
 
     private final OsAccount account;
     private final Path workingDirectory;
+    private final int mostOutput;
 
     public Commands(OsAccount account, Path workingDirectory) {
+        this(account, workingDirectory, MOST_OUTPUT);
+    }
+
+    private Commands(OsAccount account, Path workingDirectory, int mostOutput) {
         this.account = account;
         this.workingDirectory = workingDirectory;
+        this.mostOutput = mostOutput;
+    }
+
+    /** For programs whose output grows with the user's data: only its end is kept. */
+    Commands withShortOutput() {
+        return new Commands(account, workingDirectory, SHORT_OUTPUT);
     }
 
     /** How a program ended. */
@@ -110,11 +120,11 @@ public final class Commands {
         } catch (IOException e) {
             return new Ran.NotStarted(program + ": " + e.getMessage());
         }
-        var output = new Tail(MOST_OUTPUT);
+        var output = new Tail(mostOutput);
         var errors = new Tail(MOST_ERRORS);
         var readers = List.of(
-                Thread.startVirtualThread(() -> read(process.getInputStream(), output::add)),
-                Thread.startVirtualThread(() -> read(process.getErrorStream(), line -> {
+                Thread.startVirtualThread(() -> read(process.getInputStream(), mostOutput, output::add)),
+                Thread.startVirtualThread(() -> read(process.getErrorStream(), MOST_ERRORS, line -> {
                     errors.add(line);
                     errorLine.accept(line);
                 })));
@@ -156,8 +166,8 @@ public final class Commands {
         process.destroyForcibly();
     }
 
-    private static void read(InputStream stream, Consumer<String> line) {
-        try (var reader = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+    private static void read(InputStream stream, int longestLine, Consumer<String> line) {
+        try (var reader = ShortLines.of(stream, longestLine)) {
             for (var text = reader.readLine(); text != null; text = reader.readLine()) {
                 line.accept(text);
             }

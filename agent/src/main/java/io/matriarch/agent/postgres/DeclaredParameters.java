@@ -81,8 +81,15 @@ final class DeclaredParameters {
                 .map(TreeMap::new)
                 .orElseGet(TreeMap::new);
         usual.putAll(HostDefaults.of(home, settings.cluster().parameters()));
+        usual.putAll(UpgradeSettings.storedIn(home.data()));
         return new Parameters(
                 settings.cluster().parameterMark(), loadable(judgedFor(settings).values()), usual, least);
+    }
+
+    /** Another major version accepts other parameters, and has its own libraries. */
+    void forgetVersion() {
+        judged = null;
+        libraries.forgetServer();
     }
 
     /** Looked at each time: somebody may have installed what was missing. */

@@ -26,6 +26,7 @@ record InheritedConfiguration(SortedMap<String, String> parameters, String hostB
     static final String HBA = "pg_hba.conf";
     static final String IDENT = "pg_ident.conf";
 
+    private static final String ALTERED = "altered.conf";
     private static final String IN_DATA_DIRECTORY = "matriarch.adopted";
 
     private static final List<String> MANAGED = List.of(
@@ -52,6 +53,14 @@ record InheritedConfiguration(SortedMap<String, String> parameters, String hostB
         return Optional.empty();
     }
 
+    /** Where this instance and its clones inherit parameters from. The files need not exist. */
+    static List<Path> parameterFiles(Home home) {
+        return List.of(
+                directory(home).resolve(SETTINGS),
+                directory(home).resolve(ALTERED),
+                home.data().resolve(IN_DATA_DIRECTORY).resolve(SETTINGS));
+    }
+
     static Path directory(Home home) {
         return home.directory().resolve("adopted");
     }
@@ -59,7 +68,7 @@ record InheritedConfiguration(SortedMap<String, String> parameters, String hostB
     /** All that was captured. Of what ALTER SYSTEM had set, only what {@link AutoConfiguration} is going to take out of its file. */
     static SortedMap<String, String> captured(Path directory) throws IOException {
         var values = Configuration.valuesIn(text(directory.resolve(SETTINGS)));
-        var altered = Configuration.valuesIn(text(directory.resolve("altered.conf")));
+        var altered = Configuration.valuesIn(text(directory.resolve(ALTERED)));
         altered.keySet().removeIf(name -> !FixedParameters.contains(name));
         values.putAll(altered);
         return values;
@@ -83,7 +92,7 @@ record InheritedConfiguration(SortedMap<String, String> parameters, String hostB
         files.write(directory.resolve(SETTINGS), lines(shared));
     }
 
-    private static String text(Path file) throws IOException {
+    static String text(Path file) throws IOException {
         return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
     }
 }

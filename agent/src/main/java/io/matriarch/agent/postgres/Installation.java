@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +74,18 @@ final class Installation {
                 settings.delay().filter(_ -> delays),
                 certificate.files(),
                 settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)),
-                InheritedConfiguration.of(home).map(InheritedConfiguration::parameters));
+                inheritedParameters());
+    }
+
+    /** They replace all defaults, so they have to include what a major upgrade has added. */
+    private Optional<SortedMap<String, String>> inheritedParameters() throws IOException {
+        var inherited = InheritedConfiguration.of(home);
+        if (inherited.isEmpty()) {
+            return Optional.empty();
+        }
+        var values = UpgradeSettings.storedIn(home.data());
+        values.putAll(inherited.get().parameters());
+        return Optional.of(values);
     }
 
     /**

@@ -47,6 +47,10 @@ final class Libraries {
         sql.ask(ANSWER, Libraries::directory).toOptional().ifPresent(answer -> place = new Place(answer));
     }
 
+    void forgetServer() {
+        place = null;
+    }
+
     private static Optional<Path> directory(Connection connection) throws SQLException {
         try (var statement = connection.createStatement();
                 var row = statement.executeQuery("SELECT setting FROM pg_catalog.pg_config"

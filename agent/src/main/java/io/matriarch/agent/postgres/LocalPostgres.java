@@ -145,7 +145,10 @@ public final class LocalPostgres implements PostgresServer {
                 ticker);
         provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
         rejoining = new Rejoining(home, files, installation, inspection, wal, comparison, rewind, waiting, clock);
-        upgrade = new LocalUpgrade(home, account, waiting, this::wasReplaced);
+        upgrade = new LocalUpgrade(home, account, waiting, () -> {
+            parameters.forgetVersion();
+            wasReplaced();
+        });
         var replay = new ReplayWait(working, installation, postmaster, processes, waiting);
         storage = new LocalWalStorage(
                 home,

@@ -70,6 +70,7 @@ final class LocalUpgrade implements UpgradeSteps {
             if (!order.step().needsStoppedServer()) {
                 return step.run(archive);
             }
+            step.directories.endArchiving();
             step.directories.requireStopped();
             step.directories.endPrograms();
             try {
@@ -140,10 +141,13 @@ final class LocalUpgrade implements UpgradeSteps {
             if (!last.wasPrimaryAtShutdown()) {
                 throw new IOException("the primary was not shut down cleanly: pg_control says " + last.state());
             }
+            archiveLastWal(programs);
             var before = programs.controlData(home.data());
             directories.retireData();
             writeCheck().recordFiles();
-            programs.upgrade();
+            programs.upgrade(
+                    directories.jobs(),
+                    UpgradeLockTable.of(name -> last.settings().getOrDefault(name, 0)));
             requireNoTransactionSince(before, programs);
             var notes = requireUnchangedLinks();
             var archive = directories.archive();
@@ -155,6 +159,22 @@ final class LocalUpgrade implements UpgradeSteps {
                     Files.size(archive),
                     UpgradeArchive.sha256(archive));
             return new StepResult(order.step(), Optional.empty(), notes, List.of(), Optional.of(made));
+        }
+
+        private void archiveLastWal(UpgradePrograms programs) throws IOException {
+            if (UnarchivedWal.owed(home.data()).isEmpty()
+                    || programs.oldParameter("archive_mode").equals("off")) {
+                return;
+            }
+            var command = programs.oldParameter("archive_command");
+            if (!command.isEmpty()) {
+                archiving().archiveRest(command, directories.archiveScript(), UpgradeWalArchiving.LAST_WAL_TIMEOUT);
+                directories.endArchiving();
+            }
+        }
+
+        private UpgradeWalArchiving archiving() {
+            return new UpgradeWalArchiving(home, settings, account, waiting);
         }
 
         /** pg_upgrade reads the next transaction ID before it starts the old server, so the new version would assign later ones again. */
@@ -192,6 +212,7 @@ final class LocalUpgrade implements UpgradeSteps {
         private void install(UpgradePrograms programs) throws IOException {
             directories.carryOverFiles();
             programs.sync(directories.fresh());
+            directories.recordUnstarted();
             directories.install();
         }
 
@@ -225,6 +246,7 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private StepResult link(Source source) throws IOException {
+            directories.restoreUpgraded();
             if (directories.hasVersion(order.to())) {
                 return done();
             }
@@ -280,6 +302,7 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private StepResult undo() throws IOException {
+            directories.requireOldUsable();
             var doubt = doubtAboutOldFiles();
             directories.restoreOld();
             if (!directories.hasVersion(order.from())) {
@@ -297,7 +320,11 @@ final class LocalUpgrade implements UpgradeSteps {
             }
         }
 
+        /** Upgraded data on which no server has run have no writes to keep, and the old data directory is still sound. */
         private StepResult setAside() throws IOException {
+            if (directories.isUnstarted() && doubtAboutOldFiles().isEmpty()) {
+                directories.restoreOld();
+            }
             var kept = directories.setAside(order.to());
             return StepResult.done(
                     order.step(),
@@ -362,7 +389,7 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private UpgradeRehearsal rehearsal() throws IOException {
-            return new UpgradeRehearsal(settings, directories, programs(), queries, files, order.from());
+            return new UpgradeRehearsal(settings, directories, programs(), queries, archiving(), files, order.from());
         }
 
         private Path serverSockets() throws IOException {

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * memory away. On a busy machine that takes half a second, in which nobody leads: it is killed.
  *
  * <p>It also waits until all WAL is archived, or the archive has failed three times, each time for as long as it likes: minutes,
- * when a store does not answer. That gets {@link #ARCHIVE_GRACE} once nothing else is left to do. The next leader archives the rest.
+ * when a store does not answer. That gets {@link #ARCHIVE_GRACE} once nothing else is left to do. The next leader archives the rest;
+ * in a major upgrade {@link UpgradeWalArchiving} does.
  */
 final class Shutdown {
 
@@ -82,7 +83,7 @@ final class Shutdown {
                 onlyArchives = Optional.of(waiting.deadline(ARCHIVE_GRACE));
             }
             if (onlyArchives.filter(Deadline::hasPassed).isPresent()) {
-                LOG.info("shutting down without waiting for the archiver; the next primary archives the remaining WAL");
+                LOG.info("shutting down without waiting for the archiver; the remaining WAL is archived later");
                 return immediately();
             }
         }

@@ -1,7 +1,10 @@
 package io.matriarch.agent.postgres;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -10,6 +13,7 @@ import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
@@ -20,7 +24,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
@@ -38,6 +41,12 @@ final class UpgradeArchive {
     /** The {@link UpgradeManifest}. It is the first entry, so that the fallback need not fetch the others. */
     private static final String MANIFEST = "matriarch.manifest";
 
+    /**
+     * All new files and directories, each as its name, its size and its bytes; an empty name ends them. They share one entry because a ZIP writer
+     * keeps every entry in memory, and each sequence is a new file. Earlier releases wrote an entry for each.
+     */
+    private static final String FILES = "matriarch.files";
+
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** The first segment of a main fork. A standby may lack any other: free space maps and empty pages are not in the WAL. */
@@ -54,17 +63,8 @@ final class UpgradeArchive {
             zip.putNextEntry(new ZipEntry(MANIFEST));
             UpgradeManifest.write(oldData, newData, control, text);
             text.flush();
-            fresh.walk((name, attributes) -> {
-                if (!isForStandbys(name, attributes)) {
-                    return;
-                }
-                if (attributes.isDirectory()) {
-                    zip.putNextEntry(new ZipEntry(name + "/"));
-                } else if (fresh.linkIn(old, name).isEmpty()) {
-                    zip.putNextEntry(new ZipEntry(name.toString()));
-                    Files.copy(fresh.resolve(name), zip);
-                }
-            });
+            zip.putNextEntry(new ZipEntry(FILES));
+            pack(old, fresh, new DataOutputStream(new BufferedOutputStream(zip, BUFFER_BYTES)));
             zip.putNextEntry(new ZipEntry(LINKS));
             fresh.walkRelationFiles((name, _) -> {
                 var source = fresh.linkIn(old, name);
@@ -72,6 +72,35 @@ final class UpgradeArchive {
                     text.write(name + "\t" + source.get() + "\n");
                 }
             });
+        }
+    }
+
+    private static void pack(UpgradeFileTree old, UpgradeFileTree fresh, DataOutputStream out) throws IOException {
+        var buffer = new byte[BUFFER_BYTES];
+        fresh.walk((name, attributes) -> {
+            if (!isForStandbys(name, attributes)) {
+                return;
+            }
+            if (attributes.isDirectory()) {
+                out.writeUTF(name + "/");
+                out.writeLong(0);
+            } else if (fresh.linkIn(old, name).isEmpty()) {
+                out.writeUTF(name.toString());
+                out.writeLong(attributes.size());
+                try (var in = new DataInputStream(Files.newInputStream(fresh.resolve(name)))) {
+                    copy(in, out, attributes.size(), buffer);
+                }
+            }
+        });
+        out.writeUTF("");
+        out.flush();
+    }
+
+    private static void copy(DataInputStream in, OutputStream out, long bytes, byte[] buffer) throws IOException {
+        for (var left = bytes; left > 0; left -= buffer.length) {
+            var length = (int) Math.min(left, buffer.length);
+            in.readFully(buffer, 0, length);
+            out.write(buffer, 0, length);
         }
     }
 
@@ -98,34 +127,53 @@ final class UpgradeArchive {
         if (name.getNameCount() == 1) {
             return attributes.isDirectory()
                     ? !name.toString().isEmpty()
-                    : name.toString().equals("PG_VERSION");
+                    : name.toString().equals("PG_VERSION") || name.toString().equals(UpgradeSettings.FILE);
         }
         return !name.startsWith("pg_replslot");
     }
 
     /** Fills {@code fresh}, which has its links to WAL and tablespaces already. Nothing is synced. */
     static void apply(Path archive, Path old, Path fresh, ServerFiles files, OsAccount account) throws IOException {
-        var privately = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        try (var zip = new ZipFile(archive.toFile())) {
-            for (var entry : zip.stream().toList()) {
-                var target = inside(fresh, entry.getName());
-                if (entry.isDirectory()) {
-                    files.directory(target);
-                    continue;
-                }
-                try (var in = zip.getInputStream(entry)) {
-                    if (entry.getName().equals(LINKS)) {
-                        link(lines(in), old, fresh);
-                    } else if (!entry.getName().equals(MANIFEST)) {
-                        Files.deleteIfExists(target);
-                        account.own(Files.createFile(target, privately));
-                        try (var out = Files.newOutputStream(target)) {
-                            in.transferTo(out);
+        try (var zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(archive), BUFFER_BYTES))) {
+            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                switch (entry.getName()) {
+                    case MANIFEST -> {}
+                    case FILES ->
+                        unpack(new DataInputStream(new BufferedInputStream(zip, BUFFER_BYTES)), fresh, files, account);
+                    case LINKS -> link(lines(zip), old, fresh);
+                    default -> {
+                        try (var out = create(fresh, entry.getName(), files, account)) {
+                            zip.transferTo(out);
                         }
                     }
                 }
             }
         }
+    }
+
+    private static void unpack(DataInputStream in, Path fresh, ServerFiles files, OsAccount account)
+            throws IOException {
+        var buffer = new byte[BUFFER_BYTES];
+        for (var name = in.readUTF(); !name.isEmpty(); name = in.readUTF()) {
+            try (var out = create(fresh, name, files, account)) {
+                copy(in, out, in.readLong(), buffer);
+            }
+        }
+    }
+
+    /** The name of a directory ends with a slash. */
+    private static OutputStream create(Path fresh, String name, ServerFiles files, OsAccount account)
+            throws IOException {
+        var target = inside(fresh, name);
+        if (name.endsWith("/")) {
+            files.directory(target);
+            return OutputStream.nullOutputStream();
+        }
+        Files.deleteIfExists(target);
+        account.own(Files.createFile(
+                target, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+        // ext4 flushes a file that was opened with O_TRUNC when it is closed.
+        return Files.newOutputStream(target, StandardOpenOption.WRITE);
     }
 
     private static void link(BufferedReader links, Path old, Path fresh) throws IOException {

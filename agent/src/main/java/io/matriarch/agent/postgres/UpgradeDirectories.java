@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.protocol.id.OperationId;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,8 @@ final class UpgradeDirectories {
 
     /** Top-level files that belong to one data directory or one run of its server. */
     private static final Pattern NOT_CARRIED_OVER =
-            Pattern.compile("PG_VERSION|postmaster\\..*|backup_.*|tablespace_map.*|current_logfiles|core(\\..*)?");
+            Pattern.compile("PG_VERSION|postmaster\\..*|backup_.*|tablespace_map.*|current_logfiles|core(\\..*)?|"
+                    + Pattern.quote(UpgradeSettings.FILE));
 
     private final Path data;
     private final OperationId upgrade;
@@ -66,6 +68,21 @@ final class UpgradeDirectories {
         return work().resolve("new-files.zip");
     }
 
+    /** Where a rollback keeps the upgraded data. */
+    Path rolledBack() {
+        return sibling("rolled-back");
+    }
+
+    /** pg_upgrade's {@code --jobs}, which the rehearsal chooses while it can ask the server. */
+    void storeJobs(int jobs) throws IOException {
+        files.write(work().resolve("jobs"), Integer.toString(jobs));
+    }
+
+    int jobs() throws IOException {
+        var file = work().resolve("jobs");
+        return Files.exists(file) ? Integer.parseInt(Files.readString(file)) : 1;
+    }
+
     private Path sibling(String what) {
         return data.resolveSibling(data.getFileName() + INFIX + what + "-" + upgrade);
     }
@@ -87,6 +104,19 @@ final class UpgradeDirectories {
             if (Files.exists(directory) && !new Processes(directory, waiting).killAll(KILL_TIMEOUT)) {
                 throw new IOException("processes are still running in " + directory);
             }
+        }
+    }
+
+    /** It exists while an archive_command may be running in the data directory. */
+    Path archiveScript() {
+        return work().resolve("archive.sh");
+    }
+
+    /** What such a command leaves behind would count as a running server, and block an undo. */
+    void endArchiving() throws IOException {
+        var processes = new Processes(data, waiting);
+        if (Files.exists(archiveScript()) && processes.postmaster().isEmpty() && processes.killAll(KILL_TIMEOUT)) {
+            Files.delete(archiveScript());
         }
     }
 
@@ -115,15 +145,20 @@ final class UpgradeDirectories {
 
     /** Configuration, certificates, logs and whatever else is kept in the data directory beside PostgreSQL's own files. */
     void carryOverFiles() throws IOException {
-        try (var entries = Files.list(old())) {
-            for (var entry : entries.toList()) {
+        try (var entries = Files.newDirectoryStream(old())) {
+            for (var entry : entries) {
                 var name = entry.getFileName().toString();
-                if (Files.isRegularFile(entry)
-                        && !NOT_CARRIED_OVER.matcher(name).matches()) {
-                    Files.deleteIfExists(fresh().resolve(name));
-                    files.copy(entry, fresh().resolve(name));
-                } else if (Files.isDirectory(entry) && !Files.exists(fresh().resolve(name))) {
-                    linkTree(entry, fresh().resolve(name));
+                var copy = fresh().resolve(name);
+                if (Files.isDirectory(copy)
+                        || (!Files.isDirectory(entry)
+                                && NOT_CARRIED_OVER.matcher(name).matches())) {
+                    continue;
+                }
+                Files.deleteIfExists(copy);
+                if (Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
+                    files.copy(entry, copy);
+                } else {
+                    linkTree(entry, copy);
                 }
             }
         }
@@ -131,17 +166,46 @@ final class UpgradeDirectories {
 
     /** With hard links, because clients wait and a log directory may be large. */
     private void linkTree(Path from, Path to) throws IOException {
-        try (var tree = Files.walk(from)) {
-            for (var entry : tree.toList()) {
-                var copy = to.resolve(from.relativize(entry));
-                if (Files.isSymbolicLink(entry)) {
-                    Files.createSymbolicLink(copy, Files.readSymbolicLink(entry));
-                } else if (Files.isDirectory(entry)) {
-                    files.directory(copy);
-                } else {
-                    Files.createLink(copy, entry);
+        if (Files.isSymbolicLink(from)) {
+            Files.createSymbolicLink(to, Files.readSymbolicLink(from));
+        } else if (Files.isDirectory(from)) {
+            files.directory(to);
+            try (var entries = Files.newDirectoryStream(from)) {
+                for (var entry : entries) {
+                    linkTree(entry, to.resolve(entry.getFileName()));
                 }
             }
+        } else if (Files.isRegularFile(from)) {
+            Files.createLink(to, from);
+        }
+    }
+
+    /** Called before {@link #install}. A server changes pg_control before it writes to any relation, as primary or as standby. */
+    void recordUnstarted() throws IOException {
+        files.write(unstartedControl(), controlDigest(fresh()));
+    }
+
+    /** Whether the new data directory is in place, and it is certain that no server has run on it. */
+    boolean isUnstarted() throws IOException {
+        return Files.exists(unstartedControl())
+                && Files.exists(data.resolve("global/pg_control"))
+                && Files.readString(unstartedControl()).equals(controlDigest(data));
+    }
+
+    private Path unstartedControl() {
+        return work().resolve("pg_control.sha256");
+    }
+
+    private static String controlDigest(Path directory) throws IOException {
+        return UpgradeArchive.sha256(directory.resolve("global/pg_control"));
+    }
+
+    /** The two data directories share their relation files. An earlier release left no record, and relied on the orchestrator alone. */
+    void requireOldUsable() throws IOException {
+        var wasStarted = Files.exists(data) && Files.exists(unstartedControl()) && !isUnstarted();
+        if (Files.exists(old()) && (wasStarted || Files.exists(rolledBack()))) {
+            throw new IOException(
+                    "the new version has run on the linked files, so the old data directory cannot be used");
         }
     }
 
@@ -149,8 +213,8 @@ final class UpgradeDirectories {
         files.rename(fresh(), data);
     }
 
-    /** Only as long as no server has been started on the new data directory: it shares its relation files with the old one. */
     void restoreOld() throws IOException {
+        requireOldUsable();
         if (Files.exists(old()) && Files.exists(data)) {
             delete(fresh());
             files.rename(data, fresh());
@@ -167,7 +231,7 @@ final class UpgradeDirectories {
 
     /** The upgraded data have writes that the fallback lacks, so they are kept. Returns where. */
     Path setAside(int upgradedTo) throws IOException {
-        var kept = sibling("rolled-back");
+        var kept = rolledBack();
         if (hasVersion(upgradedTo)) {
             files.rename(data, kept);
         }
@@ -177,6 +241,14 @@ final class UpgradeDirectories {
             restoreOld();
         }
         return kept;
+    }
+
+    /** Reverses {@link #setAside}, unless a clone has taken the place. */
+    void restoreUpgraded() throws IOException {
+        if (Files.exists(rolledBack()) && Files.notExists(data)) {
+            new Tablespaces(files).attach(rolledBack());
+            files.rename(rolledBack(), data);
+        }
     }
 
     /** Under the name that is deleted once the clone streams. */

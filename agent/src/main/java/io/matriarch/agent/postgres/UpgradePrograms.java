@@ -1,10 +1,8 @@
 package io.matriarch.agent.postgres;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +20,7 @@ final class UpgradePrograms {
     /** The time grows with the number of objects in the schema. */
     private static final Duration LONGEST = Duration.ofHours(24);
 
-    private static final int QUOTED_CHARACTERS = 1_500;
+    private static final int REPORTED_LINES = 40;
     private static final int FIRST_WITH_CHECKSUMS_BY_DEFAULT = 18;
     private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
 
@@ -32,18 +30,8 @@ final class UpgradePrograms {
      */
     static final String NO_BACKGROUND_WORKERS = "max_worker_processes=0";
 
-    /** What restoring the schema needs, and what pg_control tells the standbys. */
-    static final List<String> CARRIED_SETTINGS = List.of(
-            "shared_preload_libraries",
-            "max_connections",
-            "max_worker_processes",
-            "max_wal_senders",
-            "max_replication_slots",
-            "max_prepared_transactions",
-            "max_locks_per_transaction",
-            "wal_level",
-            "wal_log_hints",
-            "track_commit_timestamp");
+    /** The statement of a program that is killed ends too, and releases its locks. */
+    private static final String SESSION_OPTIONS = AgentSession.OPTIONS + " -c client_connection_check_interval=1s";
 
     /**
      * The old server runs from a renamed directory and without standbys, so no setting may name a path in the data directory. Its
@@ -64,7 +52,7 @@ final class UpgradePrograms {
         this.old = old;
         this.fresh = fresh;
         this.sockets = sockets;
-        this.commands = new Commands(account, directories.work());
+        this.commands = new Commands(account, directories.work()).withShortOutput();
     }
 
     Programs fresh() {
@@ -95,10 +83,21 @@ final class UpgradePrograms {
             words.add("--no-data-checksums");
         }
         run("initdb", words);
-        var lines = CARRIED_SETTINGS.stream()
-                .map(name -> name + " = " + Quoting.setting(settings.getOrDefault(name, "")))
-                .toList();
-        Files.write(target.resolve("postgresql.conf"), lines, StandardOpenOption.APPEND);
+    }
+
+    /** The new version's parameters, with the defaults of those that are strings. */
+    Map<String, String> newParameters() throws IOException {
+        return output(List.of(fresh.of("postgres").toString(), "--describe-config"))
+                .lines()
+                .map(line -> line.split("\t", -1))
+                .filter(fields -> fields.length > 4)
+                .collect(Collectors.toMap(fields -> fields[0], fields -> fields[4]));
+    }
+
+    /** By the configuration files of the old server, which need not run. */
+    String oldParameter(String name) throws IOException {
+        return output(
+                List.of(old.of("postgres").toString(), "-D", directories.data().toString(), "-C", name));
     }
 
     /** Against the running server, which listens on {@code port}. */
@@ -109,25 +108,27 @@ final class UpgradePrograms {
     }
 
     /** Nothing is synced. */
-    void upgrade() throws IOException {
+    void upgrade(int jobs, UpgradeLockTable locks) throws IOException {
         Files.writeString(directories.work().resolve("pg_hba.conf"), "local all all trust\n");
         Files.writeString(directories.work().resolve("pg_ident.conf"), "");
         pgUpgrade(
                 directories.old(),
                 List.of(
                         "--no-sync",
-                        "--jobs=" + Runtime.getRuntime().availableProcessors(),
+                        "--jobs=" + jobs,
+                        "--new-options=-c max_locks_per_transaction=" + locks.locksForRestore(),
                         "--old-port=" + PORT,
                         "--new-port=" + PORT,
                         "--old-options=" + OLD_SERVER_OPTIONS));
-        // Standbys take their least max_worker_processes from pg_control, which now says 0. Single-user mode corrects
-        // it and starts no worker.
+        // Standbys take their least max_worker_processes and max_locks_per_transaction from pg_control.
+        // Single-user mode puts the configured values back there, and starts no worker.
         run(
                 "postgres",
                 List.of(
                         "--single",
                         "-F",
                         "--shared_preload_libraries=",
+                        "--session_preload_libraries=",
                         "-D",
                         directories.fresh().toString(),
                         "template1"));
@@ -162,17 +163,14 @@ final class UpgradePrograms {
         }
         var lines = new ArrayList<String>();
         try (var tree = Files.walk(output)) {
-            for (var file : tree.filter(Files::isRegularFile).sorted().toList()) {
-                var name = file.getFileName().toString();
-                if (name.endsWith(".txt") || name.endsWith(".log")) {
-                    new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                            .lines()
-                            .filter(line -> name.endsWith(".txt") || line.matches(".*(FATAL|ERROR): .*"))
-                            .forEach(lines::add);
-                }
+            var reports = tree.filter(file ->
+                            file.toString().endsWith(".txt") || file.toString().endsWith(".log"))
+                    .iterator();
+            while (reports.hasNext() && lines.size() < REPORTED_LINES) {
+                lines.addAll(UpgradeErrors.inFile(reports.next()));
             }
         }
-        return lines.isEmpty() ? "" : " (" + brief(String.join("; ", lines)) + ")";
+        return lines.isEmpty() ? "" : " (" + UpgradeErrors.brief(String.join("; ", lines)) + ")";
     }
 
     /** One call for each file system takes less time than one for each file. */
@@ -209,7 +207,7 @@ final class UpgradePrograms {
     }
 
     String output(List<String> words) throws IOException {
-        return output(words, Map.of());
+        return output(words, Map.of("PGOPTIONS", SESSION_OPTIONS));
     }
 
     private String output(List<String> words, Map<String, String> environment) throws IOException {
@@ -221,7 +219,8 @@ final class UpgradePrograms {
                         .formatted(
                                 program,
                                 exited.code(),
-                                brief(exited.errors().isEmpty() ? failures(exited.output()) : exited.errors())));
+                                UpgradeErrors.ofProgram(
+                                        exited.errors().isEmpty() ? failures(exited.output()) : exited.errors())));
             case Commands.Ran.TimedOut _ -> throw new IOException(program + " was interrupted or timed out");
             case Commands.Ran.NotStarted(var why) -> throw new IOException(why);
         };
@@ -231,11 +230,6 @@ final class UpgradePrograms {
     private static String failures(String output) {
         return output.lines()
                 .filter(line -> !line.matches(".*\\sok|-+|Performing .*"))
-                .collect(Collectors.joining(" "));
-    }
-
-    static String brief(String text) {
-        var line = text.replaceAll("\\s+", " ").strip();
-        return line.length() <= QUOTED_CHARACTERS ? line : "..." + line.substring(line.length() - QUOTED_CHARACTERS);
+                .collect(Collectors.joining("\n"));
     }
 }

@@ -31,6 +31,10 @@ record UpgradeQueries(PostgresServer.Home home, ServerSettings settings, Ticker 
         return pairs;
     }
 
+    long number(String query) throws IOException {
+        return Long.parseLong(column(Configuration.SUPERUSER, query).getFirst());
+    }
+
     void execute(String database, String command) throws IOException {
         rows(database, command);
     }
@@ -40,7 +44,8 @@ record UpgradeQueries(PostgresServer.Home home, ServerSettings settings, Ticker 
         try (var sql = new Sql(() -> Sql.Target.inside(home, settings, database), ticker)) {
             var answer = sql.ask(LONGEST, connection -> rows(connection, text));
             return answer.toOptional()
-                    .orElseThrow(() -> new IOException("database %s: %s".formatted(database, answer.problem())));
+                    .orElseThrow(() -> new IOException(
+                            "database %s: %s".formatted(database, UpgradeErrors.message(answer.problem()))));
         }
     }
 

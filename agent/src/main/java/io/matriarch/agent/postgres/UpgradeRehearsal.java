@@ -3,13 +3,14 @@ package io.matriarch.agent.postgres;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -19,17 +20,14 @@ final class UpgradeRehearsal {
     /** Before this version pg_upgrade carries no logical slot over. */
     private static final int FIRST_WITH_SLOT_MIGRATION = 17;
 
-    private static final String SETTINGS = """
-            SELECT name, setting FROM pg_catalog.pg_settings
-            UNION ALL SELECT 'wal_segment_mb', (setting::bigint >> 20)::text FROM pg_catalog.pg_settings WHERE name = 'wal_segment_size'
-            UNION ALL SELECT one.* FROM pg_catalog.pg_database, LATERAL (VALUES
-                ('encoding', pg_catalog.pg_encoding_to_char(encoding)::text), ('collate', datcollate::text), ('ctype', datctype::text)) one
-            WHERE datname = 'template0'""";
+    /** pg_dump keeps the locks that it has while it waits for another. */
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(60);
 
     private final ServerSettings settings;
     private final UpgradeDirectories directories;
     private final UpgradePrograms programs;
     private final UpgradeQueries queries;
+    private final UpgradeWalArchiving archiving;
     private final ServerFiles files;
     private final int from;
 
@@ -38,12 +36,14 @@ final class UpgradeRehearsal {
             UpgradeDirectories directories,
             UpgradePrograms programs,
             UpgradeQueries queries,
+            UpgradeWalArchiving archiving,
             ServerFiles files,
             int from) {
         this.settings = settings;
         this.directories = directories;
         this.programs = programs;
         this.queries = queries;
+        this.archiving = archiving;
         this.files = files;
         this.from = from;
     }
@@ -64,6 +64,7 @@ final class UpgradeRehearsal {
                 .forEach(name -> problems.add(
                         "the extension %s is not installed for PostgreSQL %s".formatted(name, fresh.major())));
         problems.addAll(configurationProblems());
+        problems.addAll(archiving.problems(UpgradeSettings.of(queries).configured()));
         if (!problems.isEmpty()) {
             return StepResult.failed(UpgradeStep.CHECK, String.join("; ", problems));
         }
@@ -88,12 +89,19 @@ final class UpgradeRehearsal {
         directories.endPrograms();
         directories.delete(directories.fresh());
         directories.delete(directories.scratch());
-        var running = queries.pairs(SETTINGS);
+        var old = UpgradeSettings.of(queries);
         var lostSlots = lostSlots();
-        programs.initdb(directories.fresh(), new WalVolume(files).create(settings, stamp), running);
+        planDumps(old);
+        var added = addedParameters(old);
+        var parameters = old.carried();
+        parameters.putAll(added);
+        programs.initdb(directories.fresh(), new WalVolume(files).create(settings, stamp), old.running());
+        configure(directories.fresh(), parameters);
+        store(added);
         programs.check(settings.cluster().port());
         try {
-            programs.initdb(directories.scratch(), Optional.empty(), running);
+            programs.initdb(directories.scratch(), Optional.empty(), old.running());
+            configure(directories.scratch(), parameters);
             requireBackupSupport();
             restoreSchema(serverSockets);
         } finally {
@@ -103,8 +111,44 @@ final class UpgradeRehearsal {
         // Both leave less to write while clients wait.
         programs.sync(directories.fresh());
         queries.execute(Configuration.SUPERUSER, "CHECKPOINT");
-        var notes = new UpgradeSubscriptions(queries, from).notesBefore();
+        archiving.requireWorking(queries, old.running());
+        var notes = new ArrayList<>(new UpgradeSubscriptions(queries, from).notesBefore());
+        added.forEach((name, value) ->
+                notes.add("the new parameter %s will be %s on every member, unless pg_parameters sets it"
+                        .formatted(name, value)));
         return new StepResult(UpgradeStep.REHEARSE, Optional.empty(), notes, lostSlots, Optional.empty());
+    }
+
+    private void planDumps(UpgradeSettings old) throws IOException {
+        var locks = UpgradeLockTable.of(old::number);
+        var tables = UpgradeLockTable.countTables(queries);
+        locks.requireRoom(
+                tables,
+                queries.number("SELECT count(*) FROM pg_catalog.pg_locks WHERE NOT fastpath AND mode <> 'SIReadLock'"));
+        // A job opens its next connection before it closes the last.
+        var most = Math.clamp(
+                old.number("max_connections") / 2, 1, Runtime.getRuntime().availableProcessors());
+        directories.storeJobs(locks.jobs(tables, most));
+    }
+
+    private SortedMap<String, String> addedParameters(UpgradeSettings old) throws IOException {
+        return old.added(
+                programs.newParameters(),
+                Math.toIntExact(queries.number("SELECT count(*) FROM pg_catalog.pg_subscription")),
+                queries.column(
+                        Configuration.SUPERUSER,
+                        "SELECT DISTINCT plugin FROM pg_catalog.pg_replication_slots WHERE plugin IS NOT NULL ORDER BY 1"));
+    }
+
+    private static void configure(Path data, SortedMap<String, String> parameters) throws IOException {
+        Files.writeString(
+                data.resolve("postgresql.conf"), InheritedConfiguration.lines(parameters), StandardOpenOption.APPEND);
+    }
+
+    private void store(SortedMap<String, String> added) throws IOException {
+        var all = UpgradeSettings.storedIn(directories.data());
+        all.putAll(added);
+        files.write(directories.fresh().resolve(UpgradeSettings.FILE), InheritedConfiguration.lines(all));
     }
 
     /** @throws IOException for a slot on which pg_upgrade would fail after the shutdown */
@@ -156,7 +200,7 @@ final class UpgradeRehearsal {
     /** Finds what {@code pg_upgrade --check} does not, such as a view on a catalog column that is gone. */
     private void restoreSchema(Path serverSockets) throws IOException {
         var scratch = directories.scratch();
-        var dump = scratch.resolve("schema.sql");
+        var dump = new UpgradeSchemaDump(scratch.resolve("schema.sql"));
         programs.run(
                 "pg_dumpall",
                 List.of(
@@ -164,14 +208,13 @@ final class UpgradeRehearsal {
                         "--no-role-passwords",
                         "--no-tablespaces",
                         "--no-subscriptions",
+                        "--lock-wait-timeout=" + LOCK_TIMEOUT.toMillis(),
                         "--no-sync",
                         "--host=" + serverSockets,
                         "--port=" + settings.cluster().port(),
                         "--username=" + Configuration.SUPERUSER,
-                        "--file=" + dump));
-        // Byte for byte: databases may have different encodings.
-        var script = Files.readString(dump, StandardCharsets.ISO_8859_1);
-        Files.writeString(dump, script.replaceFirst("(?m)^CREATE ROLE postgres;$", ""), StandardCharsets.ISO_8859_1);
+                        "--file=" + dump.file()));
+        dump.skipSuperuser();
         Files.write(
                 scratch.resolve("postgresql.conf"),
                 List.of(
@@ -189,7 +232,7 @@ final class UpgradeRehearsal {
         } catch (IOException failed) {
             throw Files.exists(log)
                     ? new IOException(
-                            "the new version does not start: " + ParameterCheck.reasonIn(Files.readString(log)), failed)
+                            "the new version does not start: " + String.join("; ", UpgradeErrors.inFile(log)), failed)
                     : failed;
         }
         try {
@@ -198,17 +241,20 @@ final class UpgradeRehearsal {
                     List.of(
                             "--no-psqlrc",
                             "--quiet",
+                            "--set=VERBOSITY=terse",
                             "--set=ON_ERROR_STOP=1",
                             "--host=" + programs.sockets(),
                             "--port=" + UpgradePrograms.PORT,
                             "--username=" + Configuration.SUPERUSER,
-                            "--file=" + dump));
+                            "--file=" + dump.file()));
         } catch (IOException failed) {
+            var error = String.valueOf(failed.getMessage());
             throw new IOException(
-                    "the schema cannot be restored on PostgreSQL %s: %s"
+                    "the schema cannot be restored on PostgreSQL %s: %s%s"
                             .formatted(
                                     programs.fresh().major(),
-                                    String.valueOf(failed.getMessage()).replaceFirst(".*ERROR: ", "")),
+                                    error.replaceFirst(".*ERROR: ", ""),
+                                    dump.objectIn(error).map(" (%s)"::formatted).orElse("")),
                     failed);
         }
         programs.run("pg_ctl", List.of("stop", "--wait", "--mode=immediate", "--pgdata=" + scratch));

@@ -1,7 +1,9 @@
 package io.matriarch.agent.postgres;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
@@ -67,11 +69,22 @@ record UpgradeWriteCheck(UpgradeDirectories directories, ServerFiles files) {
     /** {@link Writes#afterLinking}, for an undo at any stage and on any member. It is stored, so that a repeated undo has the same result. */
     Optional<String> writesThatCannotBeUndone() throws IOException {
         var stored = directories.work().resolve("written-after-linking");
+        var unchecked = directories.work().resolve("write-check-failed");
         if (Files.exists(list()) && Files.exists(directories.disabledControlFile())) {
-            var written = writes().afterLinking();
-            if (written.isPresent()) {
-                files.write(stored, written.get());
+            try {
+                var written = writes().afterLinking();
+                if (written.isPresent()) {
+                    files.write(stored, written.get());
+                }
+                Files.deleteIfExists(unchecked);
+            } catch (IOException | UncheckedIOException | InvalidPathException failure) {
+                // An empty file needs no space on a full disk.
+                files.write(unchecked, "");
+                throw failure;
             }
+        }
+        if (Files.exists(unchecked)) {
+            throw new IOException("the check failed in an earlier undo");
         }
         return Files.exists(stored) ? Optional.of(Files.readString(stored)) : Optional.empty();
     }

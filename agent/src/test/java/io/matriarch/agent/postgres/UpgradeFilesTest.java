@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,28 @@ final class UpgradeFilesTest {
     }
 
     @Test
+    void theNumberOfZipEntriesDoesNotGrowWithTheFiles() throws IOException {
+        try (var zip = new ZipFile(archiveOfPrimary().toFile())) {
+            assertThat(zip.size()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void anArchiveWithAnEntryForEachFileIsStillRead() throws IOException {
+        var archive = root.resolve("archive.zip");
+        try (var zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            zip.putNextEntry(new ZipEntry("global/"));
+            zip.putNextEntry(new ZipEntry("global/1262"));
+            zip.write('x');
+        }
+        var fresh = data("standby", "new", 18);
+
+        UpgradeArchive.apply(archive, data("standby", "old", 15), fresh, FILES, ACCOUNT);
+
+        assertThat(fresh.resolve("global/1262")).hasContent("x");
+    }
+
+    @Test
     void aForkEndsAtItsLastUsedPageInAnySegment() throws IOException {
         var used = "x".repeat(BLOCK_BYTES);
         var unused = "\0".repeat(BLOCK_BYTES);
@@ -179,6 +202,9 @@ final class UpgradeFilesTest {
         write(data.resolve("server.key"), "key");
         write(data.resolve("matriarch.adopted/settings.conf"), "work_mem = '7MB'");
         write(data.resolve("base/5/1259"), "old catalog");
+        var certificate = write(root.resolve("renewed.crt"), "certificate");
+        Files.createSymbolicLink(data.resolve("server.crt"), certificate);
+        Files.createSymbolicLink(data.resolve("alias.key"), data.resolve("server.key"));
         Files.createSymbolicLink(data.resolve("log"), Files.createDirectory(root.resolve("logs")));
         var directories =
                 new UpgradeDirectories(data, new OperationId("op"), FILES, new Waiting(Ticker.system(), Pause.real()));
@@ -191,6 +217,8 @@ final class UpgradeFilesTest {
         directories.delete(directories.old());
 
         assertThat(data.resolve("PG_VERSION")).hasContent("18");
+        assertThat(Files.readSymbolicLink(data.resolve("server.crt"))).isEqualTo(certificate);
+        assertThat(data.resolve("alias.key")).isSymbolicLink().hasContent("key");
         assertThat(data.resolve("server.key")).hasContent("key");
         assertThat(data.resolve("matriarch.adopted/settings.conf")).hasContent("work_mem = '7MB'");
         assertThat(data.resolve("log").toRealPath())

@@ -167,6 +167,7 @@ final class UpgradeLinksIT {
 
             assertMismatch(servers.run(servers.primary, UNDO), "could not be checked");
             assertThat(data.resolve("PG_VERSION")).hasContent("15");
+            assertMismatch(servers.run(servers.primary, UNDO), "could not be checked");
         }
     }
 

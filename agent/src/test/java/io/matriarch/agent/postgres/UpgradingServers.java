@@ -88,6 +88,11 @@ final class UpgradingServers implements AutoCloseable {
         return String.join("\n", result.notes());
     }
 
+    /** Returns the reason. */
+    String fails(Herd.Animal member, UpgradeStep step) {
+        return run(member, step).failure().orElseThrow(() -> new AssertionError(step.word() + " has succeeded"));
+    }
+
     void stop() throws IOException {
         assertDone(primary.server().stop(Herd.LIMIT));
         var checkpoint = control(primary).checkpoint();

@@ -1,12 +1,12 @@
-package io.matriarch.agent.logs;
+package io.matriarch.agent.internal;
 
 import java.util.regex.Pattern;
 
 /**
- * Takes passwords out of lines, since more people read Loki than a node's files. Matriarch writes none, but PostgreSQL logs a statement
+ * Takes passwords out of lines, since more people read Loki and events than a node's files. Matriarch writes none, but PostgreSQL logs a statement
  * that has failed, whatever is in it.
  */
-final class Redaction {
+public final class Redaction {
 
     private static final String INSTEAD = "$1***";
 
@@ -23,7 +23,7 @@ final class Redaction {
 
     private Redaction() {}
 
-    static String of(String line) {
+    public static String of(String line) {
         return IN_URL.matcher(SECRET.matcher(line).replaceAll(INSTEAD)).replaceAll(INSTEAD);
     }
 }

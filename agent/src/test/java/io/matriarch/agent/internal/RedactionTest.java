@@ -1,4 +1,4 @@
-package io.matriarch.agent.logs;
+package io.matriarch.agent.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

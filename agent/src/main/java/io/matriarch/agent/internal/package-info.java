@@ -1,0 +1,5 @@
+/** What several of the agent's packages share. It is no API, and may know none of them. */
+@NullMarked
+package io.matriarch.agent.internal;
+
+import org.jspecify.annotations.NullMarked;
