@@ -189,6 +189,8 @@ final class UpgradeWorker {
             for (var request = 0; request < CHUNK_REQUESTS && relayed < RELAYED_CHUNK_REQUESTS; request++) {
                 tell.accept(new FromAgent.Upgrade(new UpgradeMessage.Fetch(of.upgrade(), self, offset)));
                 for (var chunk = nextChunk(); chunk != null; chunk = nextChunk()) {
+                    // A late answer to an earlier request shows that the host is only slow.
+                    relayed = 0;
                     if (chunk.upgrade().equals(of.upgrade()) && chunk.offset() == offset) {
                         return Base64.getDecoder().decode(chunk.base64());
                     }

@@ -361,7 +361,9 @@ public final class LocalPostgres implements PostgresServer {
                 return postmaster.kill();
             }
             return new Shutdown(postmaster, processes, this::isShutDownOnDisk, waiting)
-                    .within(deadline.leftOrAtLeast(Duration.ZERO));
+                    .within(
+                            deadline.leftOrAtLeast(Duration.ZERO),
+                            successor.isPresent() || !UpgradeDirectories.isRehearsed(home.data()));
         } finally {
             activity = null;
         }

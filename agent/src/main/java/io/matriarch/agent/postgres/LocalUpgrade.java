@@ -13,6 +13,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The steps of a major upgrade on this machine (docs/major-upgrade.md). */
@@ -162,11 +163,15 @@ final class LocalUpgrade implements UpgradeSteps {
         }
 
         private void archiveLastWal(UpgradePrograms programs) throws IOException {
-            if (UnarchivedWal.owed(home.data()).isEmpty()
-                    || programs.oldParameter("archive_mode").equals("off")) {
+            if (programs.oldParameter("archive_mode").equals("off")) {
                 return;
             }
             var command = programs.oldParameter("archive_command");
+            // An apply may have changed it since the check.
+            var problems = archiving().problems(Map.of("archive_mode", "on", "archive_command", command));
+            if (!problems.isEmpty()) {
+                throw new IOException(String.join("; ", problems));
+            }
             if (!command.isEmpty()) {
                 archiving().archiveRest(command, directories.archiveScript(), UpgradeWalArchiving.LAST_WAL_TIMEOUT);
                 directories.endArchiving();

@@ -50,7 +50,8 @@ final class Shutdown {
         this.waiting = waiting;
     }
 
-    Outcome within(Duration patience) {
+    /** @param hasSuccessorToArchive false before a major upgrade: a copy that is cut short could not be repeated in time */
+    Outcome within(Duration patience, boolean hasSuccessorToArchive) {
         if (postmaster.running().isEmpty()) {
             return postmaster.kill();
         }
@@ -79,7 +80,7 @@ final class Shutdown {
                 LOG.warn("shutting down without waiting for standbys that do not receive WAL: {}", left);
                 left.forEach(sender -> Signal.TERM.send(sender.pid()));
             }
-            if (onlyArchives.isEmpty() && isOnlyArchiving()) {
+            if (hasSuccessorToArchive && onlyArchives.isEmpty() && isOnlyArchiving()) {
                 onlyArchives = Optional.of(waiting.deadline(ARCHIVE_GRACE));
             }
             if (onlyArchives.filter(Deadline::hasPassed).isPresent()) {

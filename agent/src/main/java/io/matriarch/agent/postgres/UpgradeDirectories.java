@@ -87,6 +87,15 @@ final class UpgradeDirectories {
         return data.resolveSibling(data.getFileName() + INFIX + what + "-" + upgrade);
     }
 
+    /** Whether a new data directory waits beside that one for pg_upgrade. */
+    static boolean isRehearsed(Path data) {
+        try {
+            return !ServerFiles.siblings(data, INFIX + "new-").isEmpty();
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     /** Empty where there is no data directory. */
     static Optional<Integer> version(Path directory) throws IOException {
         var file = directory.resolve("PG_VERSION");

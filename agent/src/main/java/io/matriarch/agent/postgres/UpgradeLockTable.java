@@ -18,7 +18,7 @@ record UpgradeLockTable(int locksPerTransaction, int processes) {
     private static final int LOCKS_FOR_RESTORE = 16_000;
 
     private static final String TABLES =
-            "SELECT count(*) FROM pg_catalog.pg_class WHERE relkind IN ('r', 'p') AND relpersistence <> 't'";
+            "SELECT count(*) FROM pg_catalog.pg_class WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND oid >= 16384";
 
     static UpgradeLockTable of(ToIntFunction<String> parameter) {
         return new UpgradeLockTable(

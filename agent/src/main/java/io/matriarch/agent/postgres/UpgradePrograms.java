@@ -149,7 +149,8 @@ final class UpgradePrograms {
         // As an option of the session it overrides ALTER DATABASE and ALTER ROLE.
         var noTriggers = old.major() >= FIRST_WITH_LOGIN_TRIGGERS ? " -c event_triggers=off" : "";
         try {
-            output(words, Map.of("PGOPTIONS", AgentSession.OPTIONS + noTriggers));
+            // pg_upgrade updates catalogs without WHERE, which the library safeupdate would reject.
+            output(words, Map.of("PGOPTIONS", AgentSession.OPTIONS + noTriggers + " -c safeupdate.enabled=off"));
         } catch (IOException failed) {
             throw new IOException(failed.getMessage() + reports(), failed);
         }

@@ -124,7 +124,8 @@ final class UpgradeRehearsal {
         var tables = UpgradeLockTable.countTables(queries);
         locks.requireRoom(
                 tables,
-                queries.number("SELECT count(*) FROM pg_catalog.pg_locks WHERE NOT fastpath AND mode <> 'SIReadLock'"));
+                queries.number(
+                        "SELECT count(DISTINCT concat_ws(' ', locktype, database, relation, transactionid, objid)) FROM pg_catalog.pg_locks WHERE NOT fastpath AND mode <> 'SIReadLock'"));
         // A job opens its next connection before it closes the last.
         var most = Math.clamp(
                 old.number("max_connections") / 2, 1, Runtime.getRuntime().availableProcessors());

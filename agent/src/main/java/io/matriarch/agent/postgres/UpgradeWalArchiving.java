@@ -118,7 +118,8 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
             switch (ran) {
                 case Commands.Ran.Exited exited when exited.succeeded() -> UnarchivedWal.isArchived(file);
                 case Commands.Ran.Exited exited ->
-                    throw new IOException(failure + " exited with code " + exited.code());
+                    throw new IOException(failure + " exited with code " + exited.code()
+                            + "; check the archive for a partial copy of that file");
                 case Commands.Ran.TimedOut _ ->
                     throw new IOException(failure + " did not end within " + Durations.text(timeout));
                 case Commands.Ran.NotStarted(var why) -> throw new IOException(failure + " did not start: " + why);

@@ -40,14 +40,36 @@ final class SidecarPorts {
 
     /** Why it must not be started. Processes in its directory are its predecessors, and no obstacle. */
     Optional<String> beforeStart(Sidecar sidecar) {
-        return taken(sidecar.endpoints());
+        return taken(sidecar.endpoints().stream()
+                .filter(endpoint -> !isOptional(sidecar, endpoint))
+                .toList());
+    }
+
+    /** PgBouncer does without a further address that it cannot bind, so that one counts only if it would be shared. */
+    private static boolean isOptional(Sidecar sidecar, InetSocketAddress endpoint) {
+        var isMain = endpoint.getAddress().isAnyLocalAddress()
+                || sidecar.probe()
+                        .filter(probe -> InetAddress.ofLiteral(probe.address()).equals(endpoint.getAddress()))
+                        .isPresent();
+        if (isMain || !(sidecar.reload() instanceof Sidecar.Reload.Console)) {
+            return false;
+        }
+        try (var channel = SocketChannel.open()) {
+            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true)
+                    .setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                    .bind(endpoint);
+            return false;
+        } catch (IOException exclusive) {
+            return true;
+        }
     }
 
     /** Why it must not be reloaded. Only new ports count: a shared one must not keep it from following a failover. */
     Optional<String> beforeReload(Sidecar next, List<InetSocketAddress> knownToBeBound) {
         var added = new ArrayList<>(next.endpoints());
         added.removeAll(knownToBeBound);
-        if (added.isEmpty()) {
+        // A reload of PgBouncer binds nothing.
+        if (added.isEmpty() || next.reload() instanceof Sidecar.Reload.Console) {
             return Optional.empty();
         }
         var own = inodesIn(home);

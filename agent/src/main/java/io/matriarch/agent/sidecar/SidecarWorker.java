@@ -149,6 +149,7 @@ final class SidecarWorker implements Runnable {
                 var taken = ports.beforeReload(
                         sidecar, upkeep.taken().map(Sidecar::endpoints).orElse(List.of()));
                 if (taken.isPresent()) {
+                    process.tell(sidecar);
                     upkeep = upkeep.staying(sidecar, taken.get(), ticker.nanos());
                 } else if (isAccepted(sidecar)) {
                     LOG.info("reloading the configuration of {}", name);
