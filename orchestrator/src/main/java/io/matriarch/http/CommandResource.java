@@ -29,6 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Commands to one cluster. Accepted means: in the journal, and under way or done; the events tell how it ends. */
 final class CommandResource {
@@ -63,14 +65,26 @@ final class CommandResource {
     }
 
     Route.Handler carryOut(Function<Call, ClusterCommand> reading) {
+        return carryOut(reading, List.of());
+    }
+
+    /** @param warnings what the cluster's actor cannot know */
+    Route.Handler carryOut(Function<Call, ClusterCommand> reading, List<String> warnings) {
         return call -> {
             var cluster = call.cluster();
             var command = reading.apply(call);
             var by = call.attribution();
             return precondition(call, cluster)
                     .thenCompose(holds -> gateway.execute(cluster, command, by))
-                    .thenApply(answer -> answer(answer, by));
+                    .thenApply(answer -> answer(warned(answer, warnings), by));
         };
+    }
+
+    private static CommandAnswer warned(CommandAnswer answer, List<String> warnings) {
+        return answer instanceof CommandAnswer.Accepted accepted && !warnings.isEmpty()
+                ? accepted.warning(Stream.concat(accepted.warning().stream(), warnings.stream())
+                        .collect(Collectors.joining("; ")))
+                : answer;
     }
 
     private CompletionStage<Void> precondition(Call call, ClusterName cluster) {

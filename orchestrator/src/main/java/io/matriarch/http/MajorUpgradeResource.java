@@ -1,6 +1,7 @@
 package io.matriarch.http;
 
 import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
 import io.matriarch.http.wire.Shown;
@@ -24,10 +25,37 @@ final class MajorUpgradeResource {
     static List<Route> routes(ClusterGateway gateway) {
         var commands = new CommandResource(gateway);
         return List.of(
-                Route.post(PATH, commands.carryOut(MajorUpgradeResource::start)),
+                Route.post(PATH, call -> {
+                    var start = start(call);
+                    // Another cluster that does not respond must not hold up the upgrade.
+                    return gateway.all()
+                            .handle((views, failure) -> failure == null
+                                    ? dependents(call, views)
+                                    : List.of("it could not be checked whether standby clusters stream from this one"))
+                            .thenCompose(warnings ->
+                                    commands.carryOut(_ -> start, warnings).handle(call));
+                }),
                 Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm()))),
                 Route.post(
                         PATH + "/rollback", commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback()))));
+    }
+
+    private static List<String> dependents(Call call, List<ClusterView> views) {
+        var states = views.stream().map(ClusterView::state).toList();
+        var hosts = states.stream()
+                .filter(state -> state.name().equals(call.cluster()))
+                .flatMap(state -> state.instances().values().stream())
+                .map(instance -> instance.spec().address())
+                .toList();
+        return states.stream()
+                .filter(state -> state.upstream()
+                        .filter(upstream -> hosts.contains(upstream.address()))
+                        .isPresent())
+                .map(state -> (call.caller().mayAccess(state.name())
+                                ? "the standby cluster " + state.name()
+                                : "a standby cluster")
+                        + " cannot follow the new version, and has to be created again")
+                .toList();
     }
 
     private static ClusterCommand decision(Call call, UpgradeRequest request) {

@@ -5,7 +5,10 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.protocol.access.Caller;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -66,7 +69,14 @@ final class Placements {
                     && use == Use.ADDRESS
                     && other.use == Use.ADDRESS
                     && host.equals(other.host);
-            return !isSameOwner && !isDuplicate && (port.isEmpty() || other.port.isEmpty() || port.equals(other.port));
+            // Within a cluster, a host without ansible_port may forward another port to a second host.
+            var isForwarded = cluster.equals(other.cluster)
+                    && port.isPresent() != other.port.isPresent()
+                    && !port.or(other::port).equals(Optional.of(22));
+            return !isSameOwner
+                    && !isDuplicate
+                    && !isForwarded
+                    && (port.isEmpty() || other.port.isEmpty() || port.equals(other.port));
         }
 
         String path() {
@@ -182,7 +192,16 @@ final class Placements {
         if (added.isEmpty()) {
             return List.of();
         }
-        taken.removeIf(request.releases());
+        // These would refuse the command, and keep what they have.
+        var frozen = views.stream()
+                .map(ClusterView::state)
+                .filter(state -> state.lifecycle() != Lifecycle.MANAGED
+                        || state.handsOff().isPresent()
+                        || state.handover().isPresent()
+                        || MajorUpgrade.isOffline(state))
+                .map(ClusterState::name)
+                .collect(Collectors.toSet());
+        taken.removeIf(request.releases().and(claim -> !frozen.contains(claim.cluster())));
         taken.addAll(earlier);
         taken.addAll(request.claims());
         taken.removeIf(claim -> claim.use() == Use.UPSTREAM);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
+import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
@@ -85,6 +86,13 @@ class PlacementsTest {
         api.server.clusters.append(MINE, new InstanceAdded(replica("10.0.0.1"), TestApi.START));
         api.apply(THEIRS, 200);
         api.apply(cluster("theirs", "10.0.0.1", "") + cluster("mine", "10.0.0.2", VIP.formatted("10.0.0.9")), 202);
+    }
+
+    @Test
+    void aVirtualIpIsNotTakenFromAClusterThatWouldRefuseToGiveItUp() throws Exception {
+        api.server.clusters.append(new ClusterName("theirs"), new ClusterPaused(TestApi.START, Optional.of(true)));
+
+        api.apply(cluster("theirs", "10.0.0.1", "") + cluster("mine", "10.0.0.2", VIP.formatted("10.0.0.9")), 422);
     }
 
     @Test
