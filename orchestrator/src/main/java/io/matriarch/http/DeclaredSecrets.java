@@ -136,7 +136,7 @@ final class DeclaredSecrets {
         var isUnchanged = changes.isEmpty()
                 && revisions
                         .declared(cluster, before.settings())
-                        .map(declared::equals)
+                        .map(inForce -> inForce.equals(declared))
                         .orElse(true)
                 && changedNames(declared, name -> secrets.get(cluster, name)).isEmpty();
         var named = isUnchanged

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** A read-only view of a host's variables without their places. A copy would double the memory of a large inventory. */
+@SuppressWarnings("JdkObsolete") // DeclaredCluster has this type.
 final class VariableNodes extends AbstractMap<String, YamlNode> implements SortedMap<String, YamlNode> {
 
     private final SortedMap<String, Value> values;

@@ -77,7 +77,7 @@ class SidecarPortsIT {
                 foreign.start(haproxy);
                 awaitTrouble("haproxy shares a port");
                 foreign.stop();
-                Eventually.within(HUNG, () -> troubles.get().isEmpty());
+                Eventually.asserting(HUNG, () -> assertThat(troubles.get()).isEmpty());
             } finally {
                 foreign.stop();
                 keeper.consider(situation(PORT, true));
