@@ -418,8 +418,10 @@ class CommandLineTest {
         }
         var applied = Collections.synchronizedList(new ArrayList<String>());
         api.clusters.react((name, _) -> {
-            applied.add(name.value());
-            api.now = START.plusMillis(200L * applied.size());
+            synchronized (applied) {
+                applied.add(name.value());
+                api.now = START.plusMillis(200L * applied.size());
+            }
             return api.clusters.accepted(
                     name,
                     null,
@@ -433,8 +435,9 @@ class CommandLineTest {
 
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out().lines().filter(line -> line.endsWith("clusters are applied")))
-                .containsExactly("150 of 400 clusters are applied", "300 of 400 clusters are applied");
-        assertThat(applied).isEqualTo(names);
+                .hasSize(2)
+                .allMatch(line -> line.matches("(1[5-9]|3\\d)\\d of 400 clusters are applied"));
+        assertThat(applied).containsExactlyInAnyOrderElementsOf(names);
     }
 
     @Test

@@ -13,8 +13,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The steps of a major upgrade on this machine (docs/major-upgrade.md). */
 final class LocalUpgrade implements UpgradeSteps {
@@ -168,7 +168,10 @@ final class LocalUpgrade implements UpgradeSteps {
             }
             var command = programs.oldParameter("archive_command");
             // An apply may have changed it since the check.
-            var problems = archiving().problems(Map.of("archive_mode", "on", "archive_command", command));
+            var current = new TreeMap<String, String>();
+            current.put("archive_mode", "on");
+            current.put("archive_command", command);
+            var problems = archiving().problems(current);
             if (!problems.isEmpty()) {
                 throw new IOException(String.join("; ", problems));
             }

@@ -128,9 +128,14 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
     }
 
     private static String expand(String command, String name) {
-        var values = Map.of("%p", "pg_wal/" + name, "%f", name, "%%", "%");
         return PLACEHOLDER
                 .matcher(command)
-                .replaceAll(found -> Matcher.quoteReplacement(values.getOrDefault(found.group(), found.group())));
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        switch (found.group()) {
+                            case "%p" -> "pg_wal/" + name;
+                            case "%f" -> name;
+                            case "%%" -> "%";
+                            default -> found.group();
+                        }));
     }
 }

@@ -81,7 +81,10 @@ public sealed interface YamlNode {
         public Mapping {
             // One entry has no order, and needs a tenth of the memory this way.
             entries = entries.size() <= 1
-                    ? Map.copyOf(entries)
+                    ? entries.entrySet().stream()
+                            .findFirst()
+                            .map(only -> Collections.singletonMap(only.getKey(), only.getValue()))
+                            .orElse(Collections.emptyMap())
                     : Collections.unmodifiableMap(new LinkedHashMap<>(entries));
         }
 
