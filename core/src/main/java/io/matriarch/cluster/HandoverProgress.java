@@ -65,6 +65,9 @@ public final class HandoverProgress {
         /** It may be partly done. */
         record Failed(String why) implements Outcome {}
 
+        /** A release has lost the primary before stopping its agent, and the other agents may start again. */
+        record Undone(String why) implements Outcome {}
+
         /** A step of a release has failed, and no PostgreSQL can be reached on these members. */
         record Lost(List<InstanceId> instances, String why) implements Outcome {}
     }
@@ -120,6 +123,10 @@ public final class HandoverProgress {
                 List.of(progressed(HandoverStep.UNDO, Optional.empty(), Optional.of(why)));
             case Outcome.Failed(var why) -> handover.problem().isEmpty() ? problem(why) : waiting(why);
             case Outcome.Lost lost -> without(lost);
+            case Outcome.Undone(var why) ->
+                List.of(
+                        new HandoverEnded(handover.operation(), handover.kind(), Optional.of(why), now),
+                        new ClusterResumed(now));
         };
     }
 

@@ -11,6 +11,7 @@ import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.TakeoverPlan;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.event.HandoverKind;
 import io.matriarch.protocol.event.HandoverStep;
@@ -81,7 +82,9 @@ public final class HandoverSteps implements HandoverWork {
         if (handover.step() == HandoverStep.UNDO || handover.kind().adopts()) {
             return new Outcome.Failed(why);
         }
-        var answering = hosts.succeeding(members(state), "probe");
+        // Once Patroni may have been resumed, another server may be the primary.
+        var answering = hosts.succeeding(
+                members(state), handover.step() == HandoverStep.RESUME_PATRONI ? "probe" : "start-if-stopped");
         var lost = members(state).stream()
                 .filter(host -> !answering.contains(host))
                 .map(NodeProfile::instance)
@@ -101,7 +104,9 @@ public final class HandoverSteps implements HandoverWork {
             case PREPARE -> prepare(state);
             case DROP_SLOTS -> dropFormerSlots(state);
             case UNDO -> undo(all);
-            case STOP_AGENTS -> stopAgents(state, handover.kind());
+            case STOP_AGENTS -> {
+                return stopAgents(state, handover);
+            }
             case RESTORE_PATRONI -> restorePatroni(state);
             case START_PATRONI ->
                 primaryFirst(state)
@@ -172,9 +177,23 @@ public final class HandoverSteps implements HandoverWork {
         hosts.onAny(answering.isEmpty() ? all : answering, "undo-pause");
     }
 
-    /** The standbys first: once they have no agent, nothing can be promoted when the leader key goes. */
-    private void stopAgents(ClusterState state, HandoverKind kind) {
+    /**
+     * The standbys first: once they have no agent, nothing can be promoted when the leader key goes. Until the primary's agent is stopped, its
+     * lease fences it, so Matriarch can still take the cluster back and fail over.
+     */
+    private Outcome stopAgents(ClusterState state, Handover handover) {
+        var mayGoBack = handover.followsSuspension()
+                && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
         hosts.each(standbys(state), host -> hosts.run(host, "stop-agent"));
+        if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty()) {
+            hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
+            return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
+        }
+        releasePrimary(state, handover.kind());
+        return new Outcome.Done();
+    }
+
+    private void releasePrimary(ClusterState state, HandoverKind kind) {
         hosts.run(first(state), "stop-agent");
         ClusterKeys.of(etcd, state.name(), state.settings()).deleteLeaderAndMembers();
         // Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.

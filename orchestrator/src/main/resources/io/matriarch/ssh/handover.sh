@@ -259,6 +259,15 @@ stop_agent() {
     rm -f "$agent/config.json" "$agent/state.json" "$agent/agent.sock" "$agent/socket-path" "$agent/agent.pid"
 }
 
+# During a release neither an agent nor a paused Patroni starts a server that has crashed.
+start_if_stopped() {
+    if [ -e "$home/released" ] && ! (find_server) 2>/dev/null; then
+        program=$(sed 's/ ".*//' "$data/postmaster.opts") &&
+            "$(dirname "$program")/pg_ctl" start -s -t 200 -D "$data" -l "$home/postgres.log" </dev/null
+    fi
+    find_server
+}
+
 # Takes out what only makes sense under an agent: no restart after a crash, and a standby that would wait for ever once promoted.
 leave_alone() {
     rm -rf "$data/matriarch.adopted"
@@ -351,6 +360,8 @@ case $action in
     stop-patroni) stop_patroni ;;
     undo-prepare) undo_prepare ;;
     probe) find_server ;;
+    start-if-stopped) start_if_stopped ;;
+    allow-agent) rm -f "$home/released" ;;
     drop-former-slots-late) drop_former_slots_late ;;
     drop-former-slots) log_in && drop_slots "$(cat "$adopted/slots")" ;;
     drop-slots) log_in && drop_slots "$@" ;;

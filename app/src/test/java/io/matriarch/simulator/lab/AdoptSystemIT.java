@@ -254,7 +254,7 @@ final class AdoptSystemIT {
         assertThat(cluster.awaitPrimary(2)).isEqualTo(1);
 
         succeeds("release", cluster.name(), "--to-patroni", "--no-wait");
-        awaitEvent("stopping the agents");
+        awaitEvent("restoring Patroni's configuration files");
         lab.crash(1);
         lab.await(
                 "a forced exit",

@@ -50,6 +50,11 @@ public record Handover(
                 && state.handover().filter(handover -> handover.manages(id)).isEmpty();
     }
 
+    /** Whether this is the first attempt to stop the agents of a managed cluster. A release that ends an adoption begins with that step. */
+    public boolean followsSuspension() {
+        return step == HandoverStep.STOP_AGENTS && problem.isEmpty() && since.isAfter(startedAt);
+    }
+
     private boolean manages(InstanceId id) {
         return step == HandoverStep.MANAGE_PRIMARY || step == HandoverStep.DROP_SLOTS || moved.contains(id);
     }
