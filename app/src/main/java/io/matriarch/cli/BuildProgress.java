@@ -1,5 +1,6 @@
 package io.matriarch.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.http.wire.ContentsBody.ShortfallBody;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * Watches clusters until each instance of theirs is well: one line whenever an instance has come further, or for a large inventory one line for
@@ -41,6 +43,7 @@ final class BuildProgress {
     private final ServerClient server;
     private final Shell shell;
     private final Map<String, Shown> shown = new HashMap<>();
+    private final Map<String, List<String>> fallbacksByUpgrade = new HashMap<>();
     private final long startedAt;
     private String lastCount = "";
     private long lastCountAt;
@@ -71,6 +74,10 @@ final class BuildProgress {
                 seen.lacksSoftwareFor()
                         .forEach(what ->
                                 shell.say("note: skipped, required software is not installed on the host: " + what));
+                seen.fallbacks()
+                        .forEach(instance -> shell.say(
+                                "note: %s stays stopped as the fallback until the major upgrade is confirmed or rolled back"
+                                        .formatted(instance)));
                 return seen.rows();
             }
             if (!seen.isTried()) {
@@ -108,6 +115,7 @@ final class BuildProgress {
         var pending = new ArrayList<String>();
         var shortfalls = new ArrayList<ShortfallBody>();
         var declared = new HashSet<String>();
+        var fallbacks = new TreeSet<String>();
         var listed = new HashMap<String, ClusterBody>();
         if (isLarge(plan)) {
             for (var body : listAll(giveUpAt)) {
@@ -119,13 +127,29 @@ final class BuildProgress {
                     cluster.name(), name -> get(Paths.cluster(new ClusterName(name)), ClusterBody.class));
             declared.addAll(cluster.instances());
             rows.addAll(body.rows());
+            fallbacks.addAll(fallbacks(body));
             pending.addAll(body.contents().pending());
             shortfalls.addAll(body.contents().shortfalls());
         }
         rows.removeIf(row -> !declared.contains(row.instance()));
         pending.retainAll(declared);
         shortfalls.removeIf(lack -> !declared.contains(lack.instance()));
-        return new Built(declared.size(), rows, pending, shortfalls);
+        return new Built(declared.size(), rows, pending, shortfalls, fallbacks);
+    }
+
+    /** Read once for each upgrade, because the server replays the journal for it. */
+    private List<String> fallbacks(ClusterBody cluster) {
+        return cluster.operations().stream()
+                .filter(operation -> operation.kind().equals("major-upgrade-unconfirmed"))
+                .findFirst()
+                .map(upgrade -> fallbacksByUpgrade.computeIfAbsent(upgrade.id(), _ -> readFallback(cluster)))
+                .orElse(List.of());
+    }
+
+    private List<String> readFallback(ClusterBody cluster) {
+        var fallback = get(Paths.cluster(new ClusterName(cluster.name())) + "/state", JsonNode.class)
+                .at("/state/majorUpgrade/plan/fallback");
+        return fallback.isTextual() ? List.of(fallback.asText()) : List.of();
     }
 
     /** The list fails when one cluster answers late, as it may while hundreds are being built. That delays the wait and does not end it. */

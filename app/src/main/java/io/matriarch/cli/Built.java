@@ -3,6 +3,7 @@ package io.matriarch.cli;
 import io.matriarch.http.wire.ContentsBody.ShortfallBody;
 import io.matriarch.http.wire.RowBody;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,17 +13,23 @@ import java.util.stream.Stream;
  * @param declared how many instances it declares
  * @param pending those whose roles and databases have not been seen to yet
  * @param shortfalls what could not be made
+ * @param fallbacks the instances that an unconfirmed major upgrade keeps stopped
  */
-record Built(int declared, List<RowBody> rows, List<String> pending, List<ShortfallBody> shortfalls) {
+record Built(
+        int declared, List<RowBody> rows, List<String> pending, List<ShortfallBody> shortfalls, Set<String> fallbacks) {
 
     /** Whether everything was tried, and every server is well. */
     boolean isTried() {
-        return rows.size() == declared && rows.stream().allMatch(RowBody::isWell) && pending.isEmpty();
+        return rows.size() == declared && rows.stream().allMatch(this::isReady) && pending.isEmpty();
     }
 
     /** Whether nothing is left but what the host has no software for. */
     boolean isDone() {
         return isTried() && failures().isEmpty();
+    }
+
+    private boolean isReady(RowBody row) {
+        return row.isWell() || fallbacks.contains(row.instance());
     }
 
     List<String> failures() {
@@ -40,7 +47,7 @@ record Built(int declared, List<RowBody> rows, List<String> pending, List<Shortf
     /** What is waited for. */
     List<String> unwell() {
         var servers = rows.stream()
-                .filter(row -> !row.isWell())
+                .filter(row -> !isReady(row))
                 .map(row -> "%s is %s%s"
                         .formatted(
                                 row.instance(),
