@@ -13,6 +13,7 @@ import io.matriarch.simulator.lab.Net;
 import io.matriarch.simulator.live.Feasibility;
 import io.matriarch.simulator.report.BuildInfo;
 import io.matriarch.simulator.report.Outcome;
+import io.matriarch.simulator.rounds.internal.OperationRounds;
 import io.matriarch.simulator.run.Console;
 import io.matriarch.simulator.run.CorpusRun;
 import io.matriarch.simulator.run.Failures;
@@ -75,6 +76,8 @@ import picocli.CommandLine.Spec;
             "                                           inject the faults on real servers",
             "  sudo matriarch simulate --live --profile host-crashed --seeds 1..5 --runs 3",
             "  sudo matriarch simulate --live --plan mine.json --runs 5",
+            "  sudo matriarch simulate --live --profile operations --seeds 1..30",
+            "                                           one operation and one fault per seed",
             "",
             "Exit codes: 0 passed, 1 safety violated, 2 SLA missed, 3 liveness violated,",
             "4 not deterministic, 5 a mutant survived, 64 usage error, 70 internal error.",
@@ -158,7 +161,9 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     @Option(
             names = "--live",
             description =
-                    "Run --seeds or --plan on a real cluster: PostgreSQL, etcd and sshd in network namespaces on this machine. Requires root.")
+                    "Run --seeds or --plan on a real cluster: PostgreSQL, etcd and sshd in network namespaces on this machine. Requires root."
+                            + " With --profile operations, each seed (default: 1..18) runs one operation, such as a restore or a major upgrade, with a"
+                            + " fault in a random phase, and checks acknowledged writes, equal contents, pg_amcheck, the outage and that nothing is stuck.")
     private boolean live;
 
     @Option(names = "--runs", paramLabel = "N", description = "With --live: number of runs of each plan (default: 1).")
@@ -169,6 +174,20 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
             paramLabel = "PREFIX:RANGE",
             description = "With --live: name prefix and address range of the hosts (default: mx:10.99.0).")
     private @Nullable String network;
+
+    @Option(
+            names = "--postgresql",
+            paramLabel = "DIR",
+            description =
+                    "With --live --profile operations: a directory with more PostgreSQL versions, as DIR/MAJOR/bin. Major upgrades need two versions.")
+    private @Nullable Path postgresql;
+
+    @Option(
+            names = "--output",
+            paramLabel = "text|json",
+            description =
+                    "With --live --profile operations: output format (default: text). With json, progress goes to stderr.")
+    private @Nullable String output;
 
     @Option(names = "--mutants", description = "Inject each known bug and check that an invariant catches it.")
     private boolean mutants;
@@ -208,6 +227,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         check();
         var console = Console.of(spec.commandLine().getOut(), spec.commandLine().getErr());
         var setup = setup();
+        checkOperations(setup);
         try {
             return dictate ? dictate(setup) : run(setup, console);
         } catch (IOException | TrialFailure | IllegalStateException broken) {
@@ -278,6 +298,12 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         if (plan != null) {
             return run.run(stored(plan), plan.toString());
         }
+        if (runsOperations(setup)) {
+            return run.runOperations(
+                    seeds == null ? OperationRounds.ALL_OPERATIONS : seeds(),
+                    Stream.ofNullable(postgresql).toList(),
+                    "json".equals(output));
+        }
         // A profile none of whose faults can be done is refused before anything is built.
         parsed("--profile", setup.profile().name(), _ -> Feasibility.possible(setup.profile()));
         return run.run(seeds == null ? USUAL_LIVE_SEEDS : seeds());
@@ -315,9 +341,30 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         }
     }
 
+    private boolean runsOperations(Setup setup) {
+        return live
+                && plan == null
+                && OperationRounds.PROFILE.equals(
+                        profile == null ? setup.profile().name() : profile);
+    }
+
+    private void checkOperations(Setup setup) {
+        if (!runsOperations(setup) && (output != null || postgresql != null)) {
+            throw usage(
+                    "%s requires --live --profile operations".formatted(output == null ? "--postgresql" : "--output"));
+        }
+        if (output != null && !List.of("text", "json").contains(output)) {
+            throw usage("--output '%s': expected text or json".formatted(output));
+        }
+        if (postgresql != null && !Files.isDirectory(postgresql)) {
+            throw usage("--postgresql '%s': no such directory".formatted(postgresql));
+        }
+    }
+
     private Setup setup() {
         var own = settings();
-        var named = profile == null
+        // Live rounds draw their own faults, and take none from a profile.
+        var named = profile == null || (live && profile.equals(OperationRounds.PROFILE))
                 ? own.profile().orElseGet(() -> Profile.named(USUAL_PROFILE))
                 : parsed("--profile", profile, Profile::named);
         if (out != null) {

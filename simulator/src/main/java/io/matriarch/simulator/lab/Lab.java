@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -106,6 +107,28 @@ public final class Lab implements AutoCloseable {
             Time time,
             Consumer<String> told)
             throws InterruptedException {
+        return build(
+                jar,
+                configuration,
+                lab -> LabFiles.inventory(lab.hosts.stream().map(LabHost::host).toList(), settings),
+                net,
+                settings,
+                nodes,
+                time,
+                told);
+    }
+
+    /** The same with an inventory of the caller's, which is asked for once the hosts are up. */
+    public static Lab build(
+            Path jar,
+            String configuration,
+            Function<Lab, String> inventory,
+            Net net,
+            ClusterSettings settings,
+            int nodes,
+            Time time,
+            Consumer<String> told)
+            throws InterruptedException {
         requirePrograms();
         var namespaces = Namespaces.claim(net);
         Lab lab;
@@ -117,7 +140,7 @@ public final class Lab implements AutoCloseable {
             throw e;
         }
         try {
-            lab.build(jar, configuration, nodes, told);
+            lab.build(jar, configuration, inventory, nodes, told);
             return lab;
         } catch (InterruptedException stopped) {
             lab.close();
@@ -140,7 +163,9 @@ public final class Lab implements AutoCloseable {
         Programs.require(packages);
     }
 
-    private void build(Path jar, String configuration, int nodes, Consumer<String> told) throws InterruptedException {
+    private void build(
+            Path jar, String configuration, Function<Lab, String> declaration, int nodes, Consumer<String> told)
+            throws InterruptedException {
         told.accept("etcd: %d members, on %s to %s"
                 .formatted(ETCD_MEMBERS, net.addressOfEtcd(1), net.addressOfEtcd(ETCD_MEMBERS)));
         members.forEach(member -> namespaces.add(member.name(), member.address()));
@@ -166,7 +191,7 @@ public final class Lab implements AutoCloseable {
         orchestrator.start(jar);
         told.accept("the cluster %s: pg_rto %s s, pg_rpo %,d bytes"
                 .formatted(LabFiles.CLUSTER, settings.rto().toSeconds(), settings.rpoBytes()));
-        var inventory = LabFiles.inventory(all, settings);
+        var inventory = declaration.apply(this);
         workplace.write(workplace.inventory(), inventory);
         api.apply(workplace.inventory().toString(), inventory);
         if (!time.await(BUILD_LIMIT, this::isWell)) {
@@ -249,6 +274,15 @@ public final class Lab implements AutoCloseable {
 
     public OrchestratorServer orchestrator() {
         return orchestrator;
+    }
+
+    public Workplace files() {
+        return workplace;
+    }
+
+    /** For the orchestrator's API. */
+    public String token() {
+        return TOKEN;
     }
 
     public Api api() {

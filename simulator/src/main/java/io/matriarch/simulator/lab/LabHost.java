@@ -277,6 +277,22 @@ public final class LabHost {
         }
     }
 
+    Host host() {
+        return host;
+    }
+
+    /**
+     * Runs a program on this host as PostgreSQL's user, for two minutes at most, and returns its output.
+     *
+     * @throws InstallationFailure if it fails
+     */
+    public String run(List<String> command) {
+        var limited = and(
+                List.of("env", "-C", "/", "HOME=/nonexistent", "timeout", "-s", "KILL", "120"),
+                command.toArray(String[]::new));
+        return Programs.output(host.running(account.running(limited)));
+    }
+
     Path sockets() {
         return workplace.node(host.instance()).resolve("sockets");
     }

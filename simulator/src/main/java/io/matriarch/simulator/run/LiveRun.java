@@ -18,6 +18,7 @@ import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.rounds.internal.OperationRounds;
 import io.matriarch.simulator.story.Story;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.TrialResult;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** Plans carried out on a real cluster, one after the other, each so many times. */
@@ -110,14 +112,47 @@ public final class LiveRun {
                 new Seeds(seed, seed));
     }
 
-    private int run(TrialSettings settings, List<StoredPlan> plans, int nodes, Mode mode, Seeds seeds)
-            throws IOException {
-        if (!settings.workload().isLight()) {
-            console.warn("--live supports neither write_rate nor heavy_tails: its clients write at a fixed rate");
+    /**
+     * The profile {@code operations}: one operation with one fault for each seed.
+     *
+     * @param postgresql directories with {@code MAJOR/bin}, besides the distribution's
+     * @param json whether the result is printed as JSON, with the text on standard error
+     */
+    public int runOperations(Seeds seeds, List<Path> postgresql, boolean json) throws IOException {
+        if (refuses(setup.settings(), "--live --profile operations --seeds " + seeds)) {
             return Outcome.USAGE;
         }
+        began = time.ticker().nanos();
+        Consumer<String> text = json ? console::warn : console::say;
+        try (var _ = Interruption.listen()) {
+            var report = new OperationRounds(net, setup.settings().cluster().rto(), time, this::tell, text)
+                    .run(seeds, runs, postgresql);
+            report.summary().forEach(text);
+            if (json) {
+                console.say(report.json(setup.build()));
+            }
+            if (setup.out().isPresent()) {
+                Files.writeString(setup.out().get().resolve("report.json"), report.json(setup.build()));
+            }
+            return report.exitCode();
+        }
+    }
+
+    private boolean refuses(TrialSettings settings, String options) {
+        if (!settings.workload().isLight()) {
+            console.warn("--live supports neither write_rate nor heavy_tails: its clients write at a fixed rate");
+            return true;
+        }
         if (!Account.isRoot()) {
-            console.warn("--live requires root to create network namespaces: sudo matriarch simulate " + mode.words());
+            console.warn("--live requires root to create network namespaces: sudo matriarch simulate " + options);
+            return true;
+        }
+        return false;
+    }
+
+    private int run(TrialSettings settings, List<StoredPlan> plans, int nodes, Mode mode, Seeds seeds)
+            throws IOException {
+        if (refuses(settings, mode.words())) {
             return Outcome.USAGE;
         }
         began = time.ticker().nanos();

@@ -1,0 +1,58 @@
+package io.matriarch.simulator.rounds.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Judges what was read from the members while no client wrote. */
+final class DataChecks {
+
+    /** @param damage the output of pg_amcheck */
+    record Member(String name, String contents, String damage) {}
+
+    private DataChecks() {}
+
+    static List<Violation> ofWrites(List<Ledger.Write> acknowledged, Set<Long> present, Discard discard) {
+        var lost = acknowledged.stream()
+                .filter(write -> !present.contains(write.id()))
+                .filter(discard.allowed().negate());
+        var kept = acknowledged.stream()
+                .filter(write -> present.contains(write.id()))
+                .filter(discard.required());
+        return Stream.concat(describe(lost.toList(), "missing"), describe(kept.toList(), "present although discarded"))
+                .toList();
+    }
+
+    private static Stream<Violation> describe(List<Ledger.Write> writes, String state) {
+        return writes.stream()
+                .limit(1)
+                .map(first -> new Violation(
+                        Violation.Check.ACKNOWLEDGED_WRITES,
+                        "%d %s, ids %d to %d, the first from PostgreSQL %d on timeline %d"
+                                .formatted(
+                                        writes.size(),
+                                        state,
+                                        first.id(),
+                                        writes.getLast().id(),
+                                        first.major(),
+                                        first.timeline())));
+    }
+
+    static List<Violation> ofMembers(List<Member> members) {
+        var first = members.getFirst();
+        var found = new ArrayList<Violation>();
+        for (var member : members) {
+            if (!member.contents().equals(first.contents())) {
+                found.add(new Violation(
+                        Violation.Check.EQUAL_CONTENTS,
+                        "%s has %s; %s has %s"
+                                .formatted(member.name(), member.contents(), first.name(), first.contents())));
+            }
+            if (!member.damage().isEmpty()) {
+                found.add(new Violation(Violation.Check.AMCHECK, member.name() + ": " + member.damage()));
+            }
+        }
+        return found;
+    }
+}
