@@ -2,6 +2,7 @@ package io.matriarch.simulator.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.installation.Account;
 import io.matriarch.installation.Api;
 import io.matriarch.installation.Child;
@@ -14,6 +15,7 @@ import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
 import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
+import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -33,7 +35,6 @@ final class AdoptionLab implements AutoCloseable {
     static final String BIN = "/usr/lib/postgresql/15/bin";
     static final int BALANCER_PORT = 5000;
 
-    private static final Net NET = new Net("mxad", "10.97.37");
     private static final String TOKEN = "adoption-laboratory";
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -42,29 +43,48 @@ final class AdoptionLab implements AutoCloseable {
 
     private final Time time = Time.real();
     private final Account account = Account.unprivileged();
-    private final Namespaces namespaces = Namespaces.claim(NET);
-    private final Workplace files = Workplace.create("matriarch-adopt", account);
-    private final Children children = new Children(files);
-    private final Sshd sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
-    private final Api api = new Api(
-            URI.create("http://%s:%d".formatted(NET.addressOfOrchestrator(), LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
-    private final OrchestratorServer orchestrator =
-            new OrchestratorServer(NET.orchestrator(), children, files, api, time);
+    private final Net net;
+    private final String patroniBin;
+    private final Namespaces namespaces;
+    private final Workplace files;
+    private final Children children;
+    private final Sshd sshd;
+    private final Api api;
+    private final OrchestratorServer orchestrator;
+
+    AdoptionLab() {
+        this(new Net("mxad", "10.97.37"), BIN);
+    }
+
+    /** @param patroniBin the PostgreSQL binaries that Patroni runs */
+    AdoptionLab(Net net, String patroniBin) {
+        this.net = net;
+        this.patroniBin = patroniBin;
+        namespaces = Namespaces.claim(net);
+        files = Workplace.create("matriarch-adopt", account);
+        children = new Children(files);
+        sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
+        api = new Api(
+                URI.create("http://%s:%d".formatted(net.addressOfOrchestrator(), LabFiles.HTTP)),
+                LabFiles.CLUSTER,
+                TOKEN);
+        orchestrator = new OrchestratorServer(net.orchestrator(), children, files, api, time);
+    }
 
     /** @param configuration more lines for the orchestrator's */
     void build(String configuration) throws InterruptedException {
-        var etcd = new Etcd.Member(NET.etcd(1), NET.addressOfEtcd(1), 2379, 2380, Namespaces.inside(NET.etcd(1)));
+        var etcd = new Etcd.Member(net.etcd(1), net.addressOfEtcd(1), 2379, 2380, Namespaces.inside(net.etcd(1)));
         namespaces.add(etcd.name(), etcd.address());
         new Etcd(children, Programs.find(), account, files, List.of(etcd), time).start();
-        HOSTS.forEach(host -> namespaces.add(NET.node(host), address(host)));
+        HOSTS.forEach(this::addHost);
         sshd.prepare(HOSTS.stream().map(this::host).toList());
         for (var host : HOSTS) {
             sshd.start(host(host));
         }
-        namespaces.add(NET.orchestrator(), NET.addressOfOrchestrator());
+        namespaces.add(net.orchestrator(), net.addressOfOrchestrator());
         files.write(
                 files.configuration(),
-                LabFiles.configuration(NET, files, account.name(), List.of(etcd), "", TOKEN) + configuration);
+                LabFiles.configuration(net, files, account.name(), List.of(etcd), "", TOKEN) + configuration);
         orchestrator.start();
         startBalancer();
     }
@@ -90,23 +110,45 @@ final class AdoptionLab implements AutoCloseable {
     }
 
     private Host host(int number) {
-        return new Host(LabFiles.CLUSTER.instance(number), address(number), Namespaces.inside(NET.node(number)));
+        return new Host(LabFiles.CLUSTER.instance(number), address(number), Namespaces.inside(net.node(number)));
+    }
+
+    /** A network namespace, without sshd. */
+    void addHost(int host) {
+        namespaces.add(net.node(host), address(host));
+    }
+
+    String patroniBin() {
+        return patroniBin;
+    }
+
+    boolean runsPatroni(int host) {
+        return Namespaces.processes(net.node(host)).stream()
+                .flatMap(pid -> ProcessHandle.of(pid).stream())
+                .flatMap(process -> process.info().commandLine().stream())
+                .anyMatch(line -> line.contains(" /usr/bin/patroni "));
+    }
+
+    ClusterBody cluster(String name) {
+        try (var own = new Api(api.base(), new ClusterName(name), TOKEN)) {
+            return own.cluster();
+        }
     }
 
     String address(int host) {
-        return NET.addressOfNode(host);
+        return net.addressOfNode(host);
     }
 
     String balancer() {
-        return NET.addressOfClients();
+        return net.addressOfClients();
     }
 
     String network() {
-        return NET.range() + ".0/24";
+        return net.range() + ".0/24";
     }
 
     String etcd() {
-        return NET.addressOfEtcd(1) + ":2379";
+        return net.addressOfEtcd(1) + ":2379";
     }
 
     Workplace files() {
@@ -127,7 +169,7 @@ final class AdoptionLab implements AutoCloseable {
 
     /** Every process of the host is killed, and it stays down. */
     void crash(int host) {
-        Namespaces.killAll(NET.node(host));
+        Namespaces.killAll(net.node(host));
     }
 
     void boot(int host) throws InterruptedException {

@@ -125,7 +125,7 @@ record ForeignCluster(AdoptionLab lab, String name) {
                         directory(host),
                         debian ? "config_dir: " + etc(host) : "",
                         host,
-                        BIN);
+                        lab.patroniBin());
     }
 
     /** Hosts 1 and 2, set up as PostgreSQL's manual describes it, with the standby synchronous. */
