@@ -190,6 +190,10 @@ final class LeaderHistory implements AutoCloseable {
                 .orElse(false);
     }
 
+    Sql.Answer<Integer> majorVersion() {
+        return sql.ask(READ, connection -> connection.getMetaData().getDatabaseMajorVersion());
+    }
+
     /** The locations of its tablespaces. */
     Sql.Answer<List<Path>> tablespaces() {
         return sql.ask(READ, connection -> {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,11 +103,14 @@ final class Provisioning {
             throws IOException {
         Sql.Answer<Fitness.Past> answer;
         Sql.Answer<List<Path>> tablespaces;
+        Optional<Integer> version;
         try (var history = comparison.historyOf(source)) {
             answer = history.past();
             tablespaces = answer.toOptional().isPresent()
                     ? history.tablespaces()
                     : new Sql.Answer.Unreachable<>(answer.problem());
+            version =
+                    tablespaces.toOptional().flatMap(_ -> history.majorVersion().toOptional());
         }
         if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs)
                 && tablespaces instanceof Sql.Answer.Value<List<Path>>(var locations))) {
@@ -121,9 +125,14 @@ final class Provisioning {
         comparison.reserveWal(leader);
         var stamp = Quarantine.stamp(clock.instant());
         var fresh = replacement.fresh(stamp);
+        // pg_basebackup refuses a newer server, and the inventory need not name the version.
+        var matching = version.isPresent()
+                        && Programs.find(home.binDirectories(), version) instanceof Programs.Search.Found(var found)
+                ? found
+                : programs;
         var outcome = fromBackup(settings, theirs, fresh, stamp, progress)
                 ? new Outcome.Done()
-                : fromMember(source, settings, programs, locations, stamp, progress);
+                : fromMember(source, settings, matching, locations, stamp, progress);
         if (outcome instanceof Outcome.Done) {
             replacement.replaceBy(fresh, there, stamp);
         }

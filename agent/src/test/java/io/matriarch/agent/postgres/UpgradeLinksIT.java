@@ -10,6 +10,7 @@ import static io.matriarch.protocol.upgrade.UpgradeStep.UPGRADE;
 import static io.matriarch.protocol.upgrade.UpgradeStep.VERIFY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -68,6 +69,23 @@ final class UpgradeLinksIT {
             }
             awaitRows(servers.standby, 5000);
             servers.standby.execute("SELECT bt_index_check('feed_pkey', true)");
+        }
+    }
+
+    @Test
+    void aCloneUsesTheBinariesOfItsSourceWhateverIsDeclared() throws IOException {
+        try (var servers = new UpgradingServers(15, bin(TO), Map.of())) {
+            servers.herd.bootstrap(1);
+            servers.succeeds(servers.primary, REHEARSE);
+            Herd.assertDone(servers.primary.server().stop(Herd.LIMIT));
+            servers.succeeds(servers.primary, UPGRADE);
+            Herd.assertDone(servers.primary.server().startPrimary());
+            Herd.awaitState(servers.primary, ServerState.RUNNING);
+            Herd.assertDone(servers.primary.server().converge());
+
+            servers.herd.join(2, 1);
+
+            assertThat(servers.standby.query("SHOW server_version")).startsWith(String.valueOf(TO));
         }
     }
 
