@@ -2,7 +2,6 @@ package io.matriarch.simulator.fault;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /** Draws the parts of one fault, from a stream of its own. */
 final class Draw {
@@ -94,9 +93,7 @@ final class Draw {
 
     /** A moment of a change of leaders that an orchestrator decides, mostly with nothing else in between. */
     Cue cue() {
-        var moments = Stream.of(Moment.values())
-                .filter(moment -> moment != Moment.DECIDER_ACQUIRED)
-                .toList();
+        var moments = Moment.range(Moment.DECIDED, Moment.STREAMING);
         return new Cue(
                 moments.get(random.nextInt(moments.size())),
                 Duration.ofMillis(random.nextLong(1L << random.nextInt(SHORT_ORDERS_OF_TWO))));

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import io.matriarch.protocol.Require;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 
 /**
  * One thing that goes wrong. Those that last end after {@link PlannedFault#lasts}; the others are over at once. What is known of all
@@ -276,6 +277,12 @@ public sealed interface Fault {
 
     /** A cluster that was the standby of a server outside is declared to be nobody's any more, and clients write to it from then on. */
     record ClusterPromoted() implements Fault {}
+
+    /** An operator gives a command. A plan with one is a trial of operations, which lasts until they have ended. */
+    record Command(OperatorCommand name) implements Fault {}
+
+    /** Every step of an upgrade, adoption, release, backup or restore fails on that host. Lasts. */
+    record StepFails(Target target) implements OnNodes {}
 
     // The server outside that a standby cluster follows
 

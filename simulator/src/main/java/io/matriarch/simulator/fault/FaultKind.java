@@ -170,7 +170,9 @@ public enum FaultKind {
     WAL_DAMAGED(FaultArea.NODE, Fault.WalDamaged.class, draw -> new Fault.WalDamaged(draw.target())),
     WAL_MISSING(FaultArea.NODE, Fault.WalMissing.class, 1, 20, draw -> new Fault.WalMissing(draw.target())),
     WAL_EMPTIED(FaultArea.NODE, Fault.WalEmptied.class, 1, 20, draw -> new Fault.WalEmptied(draw.target())),
-    OLDER_COPY(FaultArea.NODE, Fault.OlderCopy.class, 1, 15, draw -> new Fault.OlderCopy(draw.target()));
+    OLDER_COPY(FaultArea.NODE, Fault.OlderCopy.class, 1, 15, draw -> new Fault.OlderCopy(draw.target())),
+    COMMAND(FaultArea.OPERATOR, Fault.Command.class, OperationPlans::anyCommand),
+    STEP_FAILS(FaultArea.NODE, Fault.StepFails.class, 2, 20, draw -> new Fault.StepFails(draw.target()));
 
     private static final Map<String, FaultKind> BY_WORD =
             Arrays.stream(values()).collect(Collectors.toMap(FaultKind::word, Function.identity()));

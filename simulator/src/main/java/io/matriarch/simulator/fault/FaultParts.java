@@ -10,7 +10,7 @@ final class FaultParts {
 
     private FaultParts() {}
 
-    /** One of them: a {@link Target}, a {@code double} or a {@code boolean}. */
+    /** One of them: a {@link Target}, a command, a {@code double} or a {@code boolean}. */
     record Part(RecordComponent component) {
 
         String name() {

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import io.matriarch.protocol.Require;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -77,5 +78,19 @@ public record FaultPlan(
     /** The plan for a cluster of another size, all of whose instances may lead. */
     public FaultPlan on(int otherNodes) {
         return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones);
+    }
+
+    /** What the operator is to ask for, in the plan's order. With any, this is a trial of operations. */
+    public List<OperatorCommand> commands() {
+        return faults.stream()
+                .map(PlannedFault::fault)
+                .filter(Fault.Command.class::isInstance)
+                .map(fault -> ((Fault.Command) fault).name())
+                .toList();
+    }
+
+    /** Whether Patroni builds the cluster. */
+    public boolean beginsUnderPatroni() {
+        return commands().indexOf(OperatorCommand.ADOPT) == 0;
     }
 }

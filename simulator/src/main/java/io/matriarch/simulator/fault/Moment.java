@@ -1,6 +1,8 @@
 package io.matriarch.simulator.fault;
 
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -27,7 +29,53 @@ public enum Moment {
     /** A standby streams. */
     STREAMING,
     /** An agent has acquired the decider key. */
-    DECIDER_ACQUIRED;
+    DECIDER_ACQUIRED,
+
+    // The journal records that phase of an operation.
+    TASK_STARTED,
+    TASK_COMPLETED,
+    ROLLOUT_STARTED,
+    ROTATION_STARTED,
+    PASSWORDS_DISTRIBUTED,
+    SCHEDULE_CREATED,
+    SCHEDULE_TRIGGERED,
+    REMOVAL_STARTED,
+    UPGRADE_CHECKING,
+    UPGRADE_REHEARSING,
+    UPGRADE_STOPPING,
+    UPGRADE_UPGRADING,
+    UPGRADE_LINKING,
+    UPGRADE_STARTING,
+    UPGRADE_ANALYZING,
+    UPGRADE_EXTENSIONS,
+    UPGRADE_BACKUP,
+    UPGRADE_UNCONFIRMED,
+    UPGRADE_CONFIRMING,
+    UPGRADE_ABORTING,
+    UPGRADE_ROLLING_BACK,
+    UPGRADE_RESTARTING,
+    UPGRADE_CLOSING,
+    HANDOVER_INSTALL,
+    HANDOVER_PAUSE_PATRONI,
+    HANDOVER_VERIFY,
+    HANDOVER_PREPARE,
+    HANDOVER_START_STANDBY_AGENTS,
+    HANDOVER_START_PRIMARY_AGENT,
+    HANDOVER_MOVE_STANDBY,
+    HANDOVER_MANAGE_PRIMARY,
+    HANDOVER_DROP_SLOTS,
+    HANDOVER_UNDO,
+    HANDOVER_SUSPEND,
+    HANDOVER_STOP_AGENTS,
+    HANDOVER_RESTORE_PATRONI,
+    HANDOVER_START_PATRONI,
+    HANDOVER_RESUME_PATRONI,
+    HANDOVER_ENDED;
+
+    /** Those from {@code first} to {@code last}. */
+    static List<Moment> range(Moment first, Moment last) {
+        return List.copyOf(EnumSet.range(first, last));
+    }
 
     /** In plans: such as {@code key-taken}. */
     public String word() {

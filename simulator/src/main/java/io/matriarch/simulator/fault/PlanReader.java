@@ -2,6 +2,7 @@ package io.matriarch.simulator.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.protocol.spec.CrossZoneSync;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.text.NearMiss;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -268,6 +269,15 @@ final class PlanReader {
             return TARGETS.contains(node.asText())
                     ? Optional.of(Target.valueOf(node.asText().toUpperCase(Locale.ROOT)))
                     : refuse(path, node, "expected one of the targets " + String.join(", ", TARGETS));
+        }
+        if (type == OperatorCommand.class) {
+            var words = Arrays.stream(OperatorCommand.values())
+                    .map(OperatorCommand::word)
+                    .toList();
+            return words.contains(node.asText())
+                    ? Optional.of(OperatorCommand.valueOf(
+                            node.asText().toUpperCase(Locale.ROOT).replace('-', '_')))
+                    : refuse(path, node, "expected one of the commands " + String.join(", ", words));
         }
         if (type == boolean.class) {
             return node.isBoolean() ? Optional.of(node.booleanValue()) : refuse(path, node, "expected true or false");

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import java.util.Locale;
 
 /** A plan as a tree of JSON. */
@@ -57,6 +58,7 @@ final class PlanWriter {
         for (var part : FaultParts.of(fault.kind())) {
             switch (part.valueIn(fault)) {
                 case Target target -> into.put(part.name(), target.name().toLowerCase(Locale.ROOT));
+                case OperatorCommand command -> into.put(part.name(), command.word());
                 case Double number -> into.put(part.name(), number);
                 case Boolean flag -> into.put(part.name(), flag);
                 case Object other -> throw new IllegalStateException("no way to write " + other.getClass());

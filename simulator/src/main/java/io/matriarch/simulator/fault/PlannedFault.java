@@ -62,4 +62,9 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
     PlannedFault upon(Cue cue) {
         return new PlannedFault(at, lasts, fault, Optional.of(cue));
     }
+
+    /** Whether a trial of operations has to get its writes back without the end of this fault. */
+    public boolean isPermanent() {
+        return lasts.equals(LATEST);
+    }
 }

@@ -75,7 +75,9 @@ public record Profile(
         /** As {@link #CASCADE}, in the cluster of {@link #ZONE_LOSS}. */
         ZONED_CASCADE,
         /** The disk of one host loses or damages WAL around a change of primary. */
-        STORAGE;
+        STORAGE,
+        /** One operation, with faults and other commands at its phases. */
+        OPERATIONS;
 
         /** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
@@ -203,7 +205,7 @@ public record Profile(
         var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
-                style.hasZones() ? 0 : offline,
+                style.hasZones() || style == Style.OPERATIONS ? 0 : offline,
                 standbyClusters,
                 style == Style.BUILDING,
                 switch (style) {
@@ -215,6 +217,7 @@ public record Profile(
                     case MOMENTS -> moments(chance, room);
                     case SWARM, BUILDING -> swarm(chance, room);
                     case STORAGE -> StoragePlans.draw(chance, room);
+                    case OPERATIONS -> OperationPlans.draw(chance);
                     case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
@@ -335,6 +338,8 @@ public record Profile(
     private static List<FaultKind> usual() {
         return Arrays.stream(FaultKind.values())
                 .filter(kind -> kind != FaultKind.ORCHESTRATOR_PAUSED
+                        && kind != FaultKind.COMMAND
+                        && kind != FaultKind.STEP_FAILS
                         && !kind.isUnattended()
                         && !UNUSUAL.contains(kind)
                         && !ONLY_ALONE.contains(kind)
@@ -400,6 +405,9 @@ public record Profile(
         var storage = "one host's WAL is damaged, missing, empty or an older copy around a change of primary";
         add(all, inQuorumMode("storage", storage, Style.STORAGE, StoragePlans.KINDS));
         add(all, "async-storage", storage, Style.STORAGE, StoragePlans.KINDS);
+        var operations = "one operation, with faults and other commands at its phases";
+        add(all, inQuorumMode("operations", operations, Style.OPERATIONS, OperationPlans.KINDS));
+        add(all, "async-operations", operations, Style.OPERATIONS, OperationPlans.KINDS);
         var zoneLoss = "all hosts of one of three zones fail at once";
         add(all, inQuorumMode("zone-loss", zoneLoss, Style.ZONE_LOSS, ZonePlans.KINDS));
         add(

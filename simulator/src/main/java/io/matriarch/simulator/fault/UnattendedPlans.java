@@ -19,7 +19,7 @@ final class UnattendedPlans {
             FaultKind.ORCHESTRATORS_CUT_FROM_ETCD,
             FaultKind.ORCHESTRATORS_WITHOUT_JOURNAL);
 
-    private static final List<Moment> STEPS = List.of(Moment.values());
+    private static final List<Moment> STEPS = Moment.range(Moment.DECIDED, Moment.DECIDER_ACQUIRED);
     private static final int MOST_INTERRUPTIONS = 3;
     private static final int OLD_AGENT_IN = 5;
 

@@ -135,7 +135,10 @@ public sealed interface Happening {
 
     record AgentStarted(InstanceId instance) implements Happening {}
 
-    record AgentEnded(InstanceId instance, String why) implements Happening {}
+    record AgentEnded(InstanceId instance, String why) implements Happening {
+        /** Its state and its watchdog process are gone too, and PostgreSQL is no longer its own. */
+        public static final String RELEASED = "released";
+    }
 
     record DeadmanKilled(InstanceId instance) implements Happening {}
 

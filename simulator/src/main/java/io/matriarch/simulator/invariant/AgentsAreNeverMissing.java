@@ -58,6 +58,9 @@ final class AgentsAreNeverMissing implements Checker {
     }
 
     private boolean isOverdue(long atNanos, InstanceId instance, long sinceNanos) {
+        if (!scene.isSupervised(instance)) {
+            return true;
+        }
         if (atNanos - sinceNanos <= SOON_NANOS) {
             return false;
         }

@@ -11,6 +11,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.history.Happening;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -236,8 +237,9 @@ final class AllIsWellInTheEnd implements Checker {
     }
 
     private void ofTheList(long atNanos, ClusterView view, List<String> complaints) {
-        var mayWait =
-                scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.ParametersChanged);
+        var mayWait = scene.troubles().all().stream()
+                .anyMatch(trouble -> trouble.fault() instanceof Fault.ParametersChanged
+                        || trouble.fault().equals(new Fault.Command(OperatorCommand.APPLY)));
         var epoch = view.state().epoch();
         var from = scene.outside().map(server -> "upstream " + server);
         for (var row : view.rows()) {

@@ -40,6 +40,7 @@ public final class Checkers implements History.Listener {
     private final List<Checker> ofJournal;
 
     private final History.Listener inOrder = new DecisionOrder(this::judge);
+    private Optional<NoLossWithoutConsent> consent = Optional.empty();
     private long nowNanos;
     private boolean ended;
 
@@ -54,7 +55,7 @@ public final class Checkers implements History.Listener {
         outages = new OutageWithinRto(scene.troubles(), verdicts, bounds, usual);
         losses = new LossWithinRpo(scene, windows, revocations, verdicts, rpo);
         stalls = new SlowIsNotDead(scene, verdicts);
-        decisions = new DecisionsAreReproducible(verdicts);
+        decisions = new DecisionsAreReproducible(scene, verdicts);
         var fromOutside = Stream.of(
                 new NoWriteOnAnOldTimeline(scene, windows, verdicts, rpo),
                 outages,
@@ -278,11 +279,33 @@ public final class Checkers implements History.Listener {
 
     /** What clients lost; known once the trial has ended. */
     public List<Loss> losses() {
-        return losses.losses();
+        return consent.map(NoLossWithoutConsent::losses).orElseGet(losses::losses);
     }
 
     /** How often a window that the design admits was open, by the number of the invariant and the reason. */
     public SortedMap<String, Integer> excused() {
         return verdicts.excused();
+    }
+
+    /**
+     * The trial is one of operations. {@link LossWithinRpo} follows timeline numbers, which an upgrade starts again, so another checker takes its place.
+     * Call it before the trial begins.
+     */
+    public void expectOperations(Disks disks, boolean underPatroni) {
+        var commits = new NoLossWithoutConsent(scene, disks, rpo, verdicts);
+        consent = Optional.of(commits);
+        for (var checkers : List.of(all, ofWrites, ofLocalWrites)) {
+            checkers[List.of(checkers).indexOf(losses)] = commits;
+        }
+        all = Stream.concat(Stream.of(all), Stream.of(new OnePrimaryAtATime(scene, revocations, verdicts)))
+                .toArray(Checker[]::new);
+        if (underPatroni) {
+            scene.beginUnderPatroni();
+        }
+    }
+
+    /** Counts an exemption that was found outside of the checkers. */
+    public void excuse(Invariant invariant, Exemption exemption) {
+        verdicts.excused(invariant, exemption.reason());
     }
 }

@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -25,6 +26,7 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -70,6 +72,7 @@ final class Chronicle {
 
     private Optional<Lsn> inherits = Optional.empty();
 
+    private boolean othersLackItsData;
     private boolean suspected;
     private final List<InstanceId> triedInVain = new ArrayList<>();
     private StandbySet counted = StandbySet.NONE;
@@ -78,6 +81,7 @@ final class Chronicle {
     void on(ClusterEvent event) {
         switch (event) {
             case ClusterRegistered e -> {
+                forget();
                 quorum = e.settings().rpoBytes() == 0;
                 crossZoneSync = DeclaredZones.sync(e.settings());
             }
@@ -85,6 +89,22 @@ final class Chronicle {
                 crossZoneSync = DeclaredZones.sync(e.settings());
                 quorum = e.settings().rpoBytes() == 0;
                 counted = quorum ? counted : StandbySet.NONE;
+            }
+            case ClusterAdopted e -> {
+                inherits = Optional.empty();
+                lead(e.leader(), e.epoch(), e.timeline());
+                e.replicas().forEach(id -> members.put(id, Membership.JOINED));
+                highest = e.highestEpoch();
+                paused = e.paused();
+                counted = e.standbys();
+            }
+            case MajorUpgradeAdvanced e -> {
+                highest = e.epoch();
+                e.primary().ifPresent(primary -> {
+                    inherits = Optional.empty();
+                    othersLackItsData = e.phase().isOffline();
+                    lead(primary.instance(), e.epoch(), primary.timeline());
+                });
             }
             case ClusterPaused _ -> paused = true;
             case ClusterResumed _ -> paused = false;
@@ -117,6 +137,10 @@ final class Chronicle {
             case FailoverStarted e -> {
                 begin(e.operation(), e.epoch(), leader.equals(Optional.of(e.to())) ? begins : known(e));
                 counted = e.standbys().orElse(StandbySet.NONE);
+                if (e.restored().isPresent()) {
+                    inherits = Optional.empty();
+                    othersLackItsData = true;
+                }
             }
             case SwitchoverLeaderStopped e -> inherits = Optional.of(e.endOfWal());
             case RevocationAbandoned e -> {
@@ -154,6 +178,7 @@ final class Chronicle {
         change = Optional.of(operation);
         highest = of;
         inherits = has;
+        othersLackItsData = false;
     }
 
     private boolean isUnderWay(OperationId operation) {
@@ -164,6 +189,19 @@ final class Chronicle {
         change = change.filter(under -> !under.equals(operation));
     }
 
+    /** Of a cluster that was released, only the last epoch stays. */
+    private void forget() {
+        leader = Optional.empty();
+        timeline = Optional.empty();
+        begins = Optional.empty();
+        change = Optional.empty();
+        epoch = Epoch.NONE;
+        paused = false;
+        counted = StandbySet.NONE;
+        members.clear();
+        trust();
+    }
+
     private void trust() {
         suspected = false;
         triedInVain.clear();
@@ -171,6 +209,10 @@ final class Chronicle {
 
     private void lead(InstanceId next, Epoch of, Timeline on) {
         leader.filter(old -> !old.equals(next)).ifPresent(old -> members.put(old, Membership.LOST));
+        if (othersLackItsData) {
+            members.replaceAll((_, _) -> Membership.LOST);
+            othersLackItsData = false;
+        }
         members.put(next, Membership.JOINED);
         leader = Optional.of(next);
         epoch = of;

@@ -46,7 +46,9 @@ final class ConvergesAfterHealing implements Checker {
 
     @Override
     public void end(long atNanos, Truth truth) {
-        if (scene.healedNanos() == Scene.NEVER || atNanos - scene.healedNanos() < PATIENCE.toNanos()) {
+        if (scene.isRemoved()
+                || scene.healedNanos() == Scene.NEVER
+                || atNanos - scene.healedNanos() < PATIENCE.toNanos()) {
             return;
         }
         var writable = truth.instances().stream().filter(truth::isWritable).toList();

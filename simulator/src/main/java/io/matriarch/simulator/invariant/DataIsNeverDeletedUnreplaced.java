@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.agent.ServerWork;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
@@ -30,6 +31,8 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
     private final Verdicts verdicts;
     private final Set<InstanceId> used = new TreeSet<>();
     private final Set<InstanceId> rewinding = new TreeSet<>();
+    /** An order to delete is carried out even if the removal is aborted a moment later. */
+    private final Set<InstanceId> ordered = new TreeSet<>();
 
     DataIsNeverDeletedUnreplaced(Scene scene, Verdicts verdicts) {
         this.scene = scene;
@@ -48,7 +51,8 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
         } else if (happening instanceof StreamingBegan(var instance, var _, var _)) {
             used.add(instance);
         } else if (happening instanceof DataReplaced(var instance, var how, var keptOld)) {
-            var lost = used.remove(instance) && !keptOld && !isToBeDeleted(instance);
+            var wasOrdered = ordered.remove(instance);
+            var lost = used.remove(instance) && !keptOld && !wasOrdered && !isToBeDeleted(instance);
             if (hasAnothers(instance, atNanos)) {
                 violated(atNanos, "%s replaces the data directory of another cluster: %s".formatted(instance, how));
             }
@@ -76,6 +80,10 @@ final class DataIsNeverDeletedUnreplaced implements Checker {
                     atNanos,
                     "%s overwrites its WAL with that of %s, although their timelines numbered %s have different histories"
                             .formatted(instance, upstream, timeline));
+        } else if (happening instanceof Happening.Told(var _, var instance, ToAgent.Perform task)
+                && task.work() == ToAgent.Work.DELETE_DATA
+                && isToBeDeleted(instance)) {
+            ordered.add(instance);
         } else if (happening instanceof FaultBegan fault) {
             used.removeIf(fault::takesDataOf);
         } else if (happening instanceof WorkBegun(var instance, ServerWork.Initialize _, var _)) {

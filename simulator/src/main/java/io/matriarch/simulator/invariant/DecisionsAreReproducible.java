@@ -2,9 +2,11 @@ package io.matriarch.simulator.invariant;
 
 import io.matriarch.explain.PolicyRun;
 import io.matriarch.explain.Ruling;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.PolicyDecision;
+import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.simulator.history.Happening;
 import java.util.ArrayList;
@@ -17,14 +19,16 @@ import java.util.Optional;
  */
 final class DecisionsAreReproducible implements Checker {
 
-    private record Made(long atNanos, ClusterEvent event, PolicyDecision decision) {}
+    private record Made(long atNanos, ClusterEvent event, PolicyDecision decision, boolean byOperation) {}
 
+    private final Scene scene;
     private final Verdicts verdicts;
     private final List<Made> decisions = new ArrayList<>();
 
     private boolean inputsRequired;
 
-    DecisionsAreReproducible(Verdicts verdicts) {
+    DecisionsAreReproducible(Scene scene, Verdicts verdicts) {
+        this.scene = scene;
         this.verdicts = verdicts;
     }
 
@@ -37,7 +41,7 @@ final class DecisionsAreReproducible implements Checker {
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Happening.EventPersisted persisted
                 && persisted.event() instanceof PolicyDecision decision) {
-            decisions.add(new Made(atNanos, persisted.event(), decision));
+            decisions.add(new Made(atNanos, persisted.event(), decision, isByOperation(persisted.event())));
         }
     }
 
@@ -52,7 +56,7 @@ final class DecisionsAreReproducible implements Checker {
     private Optional<String> difference(Made made) {
         var recorded = Ruling.of(made.event()).orElseThrow();
         if (made.decision().inputs().isEmpty()) {
-            return inputsRequired && isChosenByPolicy(made.event())
+            return inputsRequired && !made.byOperation() && isChosenByPolicy(made.event())
                     ? Optional.of("the journal has no inputs for the decision " + recorded)
                     : Optional.empty();
         }
@@ -67,5 +71,12 @@ final class DecisionsAreReproducible implements Checker {
     private static boolean isChosenByPolicy(ClusterEvent event) {
         return !(event instanceof FailoverStarted started
                 && started.evidence().stream().allMatch(Evidence.OrderedByOperator.class::isInstance));
+    }
+
+    /** The policy has no part in {@code abort --force}, nor in the fencing with which an adoption gives up its primary. */
+    private boolean isByOperation(ClusterEvent event) {
+        return scene.isBeingForced()
+                || (event instanceof RevocationStarted
+                        && scene.journal().flatMap(ClusterState::handover).isPresent());
     }
 }

@@ -6,12 +6,15 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
@@ -30,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -48,6 +52,11 @@ final class DecisionsReachTheJournal implements Checker {
     private record Decided(InstanceId by, ClusterEvent event) {}
 
     private final Verdicts verdicts;
+    /** The offline phases of upgrades that etcd does not have yet, by sequence number. */
+    private final SortedMap<Long, MajorUpgradeAdvanced> offline = new TreeMap<>();
+
+    private final Set<Epoch> upgrades = new TreeSet<>();
+    private long journaled;
     private final ArrayDeque<Decided> unimported = new ArrayDeque<>();
     private final Map<Epoch, InstanceId> candidates = new TreeMap<>();
     private final Set<Epoch> revocations = new TreeSet<>();
@@ -83,6 +92,12 @@ final class DecisionsReachTheJournal implements Checker {
         }
         entries = 0;
         paused = stored.paused();
+        var reserved = offline.headMap(stored.sequence() + 1);
+        reserved.values().forEach(next -> {
+            upgrades.add(next.epoch());
+            next.primary().ifPresent(primary -> reserve(atNanos, next.epoch(), primary.instance()));
+        });
+        reserved.clear();
         stored.change().ifPresent(change -> {
             if (change instanceof LeadershipChange.Revocation) {
                 revocations.add(change.epoch());
@@ -156,12 +171,14 @@ final class DecisionsReachTheJournal implements Checker {
             case FailoverCompleted e -> unended.remove(e.operation());
             case SwitchoverAbandoned e -> unended.remove(e.operation());
             case SwitchoverCompleted e -> unended.remove(e.operation());
+            case ClusterRemovalStarted _ -> unended.clear();
             default -> {}
         }
     }
 
     private void onPersisted(long atNanos, ClusterEvent event) {
         followChanges(event);
+        journaled++;
         if (toImport > 0) {
             toImport--;
             var expected = unimported.poll();
@@ -176,6 +193,10 @@ final class DecisionsReachTheJournal implements Checker {
             toImport = imported.events();
         } else if (event instanceof BootstrapStarted started) {
             bootstrap = started.epoch();
+        } else if (event instanceof ClusterAdopted adopted) {
+            bootstrap = adopted.epoch();
+        } else if (event instanceof MajorUpgradeAdvanced next && next.phase().isOffline()) {
+            offline.put(journaled, next);
         }
     }
 
@@ -183,7 +204,8 @@ final class DecisionsReachTheJournal implements Checker {
         var isReserved = switch (assignment) {
             case Assignment.Lead lead -> instance.equals(candidates.get(lead.epoch()));
             case Assignment.Detach detach -> revocations.contains(detach.epoch());
-            case Assignment.Follow follow -> candidates.containsKey(follow.epoch());
+            case Assignment.Follow follow ->
+                candidates.containsKey(follow.epoch()) || upgrades.contains(follow.epoch());
             case Assignment.Rest _ -> true;
         };
         if (!isReserved && bootstrap.isBefore(assignment.epoch())) {

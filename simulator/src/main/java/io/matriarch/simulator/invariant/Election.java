@@ -180,6 +180,10 @@ record Election(
     }
 
     private Lsn mostKnown() {
-        return known.keySet().stream().map(this::position).reduce(leadersEnd, Lsn::max);
+        return known.entrySet().stream()
+                .filter(server -> server.getValue().system().isEmpty()
+                        || server.getValue().system().equals(state.system()))
+                .map(server -> position(server.getKey()))
+                .reduce(leadersEnd, Lsn::max);
     }
 }

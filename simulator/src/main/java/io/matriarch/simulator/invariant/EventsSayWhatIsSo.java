@@ -87,7 +87,7 @@ final class EventsSayWhatIsSo implements Checker {
             case LeaderSuspected e -> ofSuspicion(e);
             case FailoverRefused e -> ofRefusal(e);
             case FailoverAbandoned e -> ofFailure(atNanos, writer, e);
-            case StandbySetChosen e -> ofStandbys(e);
+            case StandbySetChosen e when !scene.isOffline() -> ofStandbys(e);
             case BootstrapCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             case LeaderPromoted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
             case FailoverCompleted e -> ofTimeline(atNanos, writer, e.leader(), e.epoch(), e.timeline());
@@ -139,6 +139,7 @@ final class EventsSayWhatIsSo implements Checker {
     private boolean wasOrdered(boolean forced) {
         return scene.troubles().orders().stream().anyMatch(order -> switch (order.command()) {
             case ClusterCommand.Failover failover -> failover.force() == forced;
+            case ClusterCommand.Abort abort -> forced && abort.force();
             case ClusterCommand.Switchover _, ClusterCommand.Restore _ -> !forced;
             default -> false;
         });

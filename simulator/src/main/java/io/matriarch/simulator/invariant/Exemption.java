@@ -29,7 +29,11 @@ public enum Exemption {
     TWO_ACCOUNTS(Kind.DESIGN_LIMIT, "an orchestrator without etcd recorded events while agents decided"),
     WAL_LOST_WITHOUT_TRACE(Kind.DESIGN_LIMIT, "a host lost flushed WAL, and no record of it was within reach"),
 
-    OPERATOR_CHOSE_A_COPY(Kind.DESIGN_LIMIT, "an operator had to choose between two copies of the data");
+    OPERATOR_CHOSE_A_COPY(Kind.DESIGN_LIMIT, "an operator had to choose between two copies of the data"),
+    OPERATOR_DISCARDED_WRITES(Kind.DESIGN_LIMIT, "an operator asked for a rollback, a restore or a forced exit"),
+    PRIMARY_WITHOUT_LEASE(Kind.DESIGN_LIMIT, "an adoption or a release lost a primary that no lease fenced"),
+    ONLY_COPY_LOST(Kind.DESIGN_LIMIT, "a rollback lost its fallback before the other members were cloned"),
+    NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback");
 
     /** Whether a change of the product could remove it. */
     public enum Kind {

@@ -149,6 +149,7 @@ final class FailoversAreGivenUp implements Checker {
                     Fault.ParametersChanged _,
                     Fault.DurabilityChanged _,
                     Fault.ClusterPromoted _,
+                    Fault.Command _,
                     Fault.OnUpstream _ -> false;
         };
     }

@@ -31,7 +31,9 @@ final class KeyBeforePromotion implements Checker {
             if (work.givesWrites() && !isGoingOn(atNanos, instance, work, accepted)) {
                 judge(atNanos, instance, accepted, "starts " + work.getClass().getSimpleName());
             }
-        } else if (happening instanceof BecameWritable became && isNewTimeline(became)) {
+        } else if (happening instanceof BecameWritable became
+                && scene.isUnderAgent(became.instance())
+                && isNewTimeline(became)) {
             judge(atNanos, became.instance(), scene.keyEpoch(), "starts timeline " + became.timeline());
         }
     }

@@ -112,6 +112,9 @@ final class NoFailoverWithoutAFault implements Checker {
     private boolean mayEndALeadership(ClusterCommand command, long agoNanos) {
         return switch (command) {
             case ClusterCommand.Failover _, ClusterCommand.Switchover _, ClusterCommand.Restore _ -> true;
+            // The primary may be in the middle of a restart that no longer counts as one.
+            case ClusterCommand.Abort _ ->
+                scene.troubles().orders().stream().anyMatch(order -> order.command() instanceof ClusterCommand.Restart);
             case ClusterCommand.Restart _ -> agoNanos >= restartNanos;
             case ClusterCommand.Apply _,
                     ClusterCommand.AddInstance _,
@@ -122,7 +125,6 @@ final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Pause _,
                     ClusterCommand.CancelSchedule _,
                     ClusterCommand.AbortRestart _,
-                    ClusterCommand.Abort _,
                     ClusterCommand.Unsupported _,
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
@@ -219,6 +221,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     Fault.Pause _,
                     Fault.DurabilityChanged _,
                     Fault.ClusterPromoted _,
+                    Fault.Command _,
                     Fault.OnUpstream _ -> false;
         };
     }

@@ -74,6 +74,9 @@ final class NoWriteOnAnOldTimeline implements Checker {
             } else {
                 begins(became.instance());
             }
+        } else if (scene.beginsAnotherHistory(happening)) {
+            Arrays.fill(firstArrival, NOT_YET);
+            latest = 0;
         } else if (happening instanceof KeyTaken taken) {
             // Somebody had promoted it by hand, and it is to lead all the same.
             var leader = InstanceId.parse(taken.holder());

@@ -43,7 +43,8 @@ final class OrchestratorsTakeUp implements Checker {
             silentSince.entrySet().removeIf(entry -> isOverdue(atNanos, entry.getKey(), entry.getValue()));
         }
         if (happening instanceof OrchestratorStarted(var orchestrator)) {
-            if (scene.isBuilt()) {
+            if (scene.isBuilt()
+                    && scene.journal().flatMap(ClusterState::handover).isEmpty()) {
                 silentSince.put(orchestrator, atNanos);
             }
         } else if (happening instanceof OrchestratorEnded(var orchestrator, var _)) {
@@ -74,6 +75,7 @@ final class OrchestratorsTakeUp implements Checker {
         return felt.stream().noneMatch(OrchestratorsTakeUp::isEverywhere)
                 && scene.journal().map(ClusterState::instances).stream()
                         .flatMap(all -> all.keySet().stream())
+                        .filter(scene::isSupervised)
                         .anyMatch(id -> felt.stream().noneMatch(trouble -> trouble.hits(id)));
     }
 

@@ -54,7 +54,9 @@ final class PledgeBeforeAnswer implements Checker {
             abstains.put(instance, pledge.abstains().orElse(Duration.ZERO));
         } else if (happening instanceof AppealTold(var by, var appeal)) {
             judge(atNanos, by, appeal);
-        } else if (happening instanceof KeyTaken(var holder, var epoch, var _)) {
+        } else if (happening instanceof KeyTaken(var holder, var epoch, var _)
+                && scene.isUnderAgent(InstanceId.parse(holder))) {
+            // A takeover promotes nothing, and stores the epoch together with its lease.
             judge(atNanos, InstanceId.parse(holder), epoch, "acquires the leader key for");
         } else if (happening instanceof WorkBegun(var instance, var work, var accepted)) {
             judge(atNanos, instance, accepted, "starts " + work.getClass().getSimpleName() + " in");

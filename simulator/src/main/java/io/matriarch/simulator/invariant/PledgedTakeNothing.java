@@ -12,6 +12,7 @@ import io.matriarch.simulator.history.Happening.StreamingBegan;
 import io.matriarch.simulator.history.Happening.StreamingEnded;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * In quorum mode a standby that tells of its pledge has been cut off from every leader of an epoch below, tells of all the WAL that it
@@ -85,7 +86,15 @@ final class PledgedTakeNothing implements Checker {
         var getsMore = !scene.keyEpoch().isBefore(epoch)
                 || !latest.getOrDefault(instance, Epoch.NONE).isBefore(epoch);
         var position = report.postgres().position().orElse(Lsn.ZERO);
-        if (!getsMore && position.compareTo(disks.end(instance)) < 0) {
+        // pg_upgrade moves the end of WAL of a server that has just reported its old data directory.
+        if (!getsMore
+                && scene.journal()
+                        .flatMap(ClusterState::majorUpgrade)
+                        .filter(upgrade -> report.postgres().isStopped()
+                                && report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
+                        .isEmpty()
+                && !scene.isRemoved()
+                && position.compareTo(disks.end(instance)) < 0) {
             violated(
                     atNanos,
                     "%s detached for epoch %s with WAL up to %s, but now has WAL up to %s"

@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverCompleted;
@@ -16,6 +17,7 @@ import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -27,6 +29,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
 import io.matriarch.simulator.history.Happening.FenceBegun;
@@ -67,6 +70,10 @@ final class ReplayIsLiveState implements Checker {
     private final Set<OperationId> works = new HashSet<>();
     private final Set<InstanceId> suspected = new HashSet<>();
     private final Set<InstanceId> removed = new HashSet<>();
+    private final Set<InstanceId> held = new HashSet<>();
+    /** The primary that an upgrade stops in that epoch, and whose last WAL the standbys receive. */
+    private final Map<Epoch, InstanceId> stopping = new TreeMap<>();
+
     private final Chronicle journal = new Chronicle();
     private Forks forks = new Forks();
     private String lastWriter = "";
@@ -93,6 +100,12 @@ final class ReplayIsLiveState implements Checker {
             this.thoughtLost = thoughtLost;
         }
 
+        static Decided running(InstanceId leader) {
+            var decided = new Decided(leader, Optional.empty(), Optional.empty());
+            decided.completed = true;
+            return decided;
+        }
+
         static Decided of(BootstrapStarted started) {
             return new Decided(started.leader(), Optional.empty(), Optional.empty());
         }
@@ -108,7 +121,12 @@ final class ReplayIsLiveState implements Checker {
         /** Whose standbys were taken away can acknowledge nothing, whether it is back or not. */
         static Decided of(FailoverStarted started, boolean suspected) {
             var revoked = started.revokedAt().isPresent();
-            return new Decided(started.to(), Optional.empty(), started.from().filter(_ -> suspected && !revoked));
+            return new Decided(
+                    started.to(),
+                    Optional.empty(),
+                    started.from()
+                            .filter(_ ->
+                                    suspected && !revoked && started.restored().isEmpty()));
         }
 
         boolean isFollowed(InstanceId by, Assignment.Follow follow) {
@@ -233,6 +251,18 @@ final class ReplayIsLiveState implements Checker {
         } else if (event instanceof ClusterRemovalStarted e) {
             works.add(e.operation());
             clusterRemoved = true;
+        } else if (event instanceof ClusterAdopted e) {
+            decisions.put(e.epoch(), Decided.running(e.leader()));
+        } else if (event instanceof MajorUpgradeAdvanced e) {
+            onUpgrade(e);
+        }
+    }
+
+    private void onUpgrade(MajorUpgradeAdvanced event) {
+        held.addAll(event.held());
+        event.primary().ifPresent(primary -> decisions.put(event.epoch(), Decided.running(primary.instance())));
+        if (event.phase() == UpgradePhase.STOPPING) {
+            stopping.put(event.epoch(), event.held().first());
         }
     }
 
@@ -283,6 +313,7 @@ final class ReplayIsLiveState implements Checker {
                         : Optional.of("to be leader in epoch %s".formatted(lead.epoch()));
             case Assignment.Follow follow ->
                 decided.filter(d -> d.isFollowed(instance, follow)).isPresent()
+                                || follow.leader().equals(stopping.get(follow.epoch()))
                         ? Optional.empty()
                         : Optional.of("to follow %s%s in epoch %s"
                                 .formatted(
@@ -294,7 +325,7 @@ final class ReplayIsLiveState implements Checker {
                         ? Optional.empty()
                         : Optional.of("to detach for epoch %s".formatted(detach.epoch()));
             case Assignment.Rest rest ->
-                clusterRemoved || removed.contains(instance)
+                clusterRemoved || removed.contains(instance) || (rest.hold().isPresent() && held.contains(instance))
                         ? Optional.empty()
                         : Optional.of("to stop in epoch %s".formatted(rest.epoch()));
         };

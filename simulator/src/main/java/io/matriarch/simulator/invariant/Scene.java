@@ -4,8 +4,13 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Handover;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -57,6 +62,9 @@ final class Scene {
     /** From when on the leader key was held, or was not. */
     private final NavigableMap<Long, Boolean> keyHeld = new TreeMap<>();
 
+    private boolean adopted;
+    private boolean forcing;
+    private Epoch forced = Epoch.NONE;
     private long builtNanos = NEVER;
     private long healedNanos = NEVER;
 
@@ -78,7 +86,10 @@ final class Scene {
             pledged.put(instance, pledge.accepted());
         } else if (happening instanceof Happening.AgentStarted(var instance)) {
             agents.put(instance, atNanos);
-        } else if (happening instanceof Happening.AgentEnded(var instance, var _)) {
+        } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
+            if (why.equals(Happening.AgentEnded.RELEASED)) {
+                pledged.remove(instance);
+            }
             agents.put(instance, GONE);
         } else if (happening instanceof Happening.DeadmanKilled(var instance)) {
             unwatched.put(instance, new Unwatched(atNanos, NEVER));
@@ -105,6 +116,10 @@ final class Scene {
             recorded = later(recorded, epoch);
         } else if (happening instanceof Happening.EventPersisted persisted) {
             onPersisted(persisted.event());
+        } else if (happening instanceof Happening.CommandGiven(ClusterCommand.Abort abort)) {
+            forcing = abort.force();
+        } else if (happening instanceof Happening.CommandAnswered(ClusterCommand.Abort _, var _, var _)) {
+            forcing = false;
         } else if (happening instanceof Happening.Built) {
             builtNanos = atNanos;
         } else if (happening instanceof Happening.Healed) {
@@ -122,6 +137,7 @@ final class Scene {
         }
         if (journal != null) {
             journal = journal.evolve(event);
+            forced = forcing ? journal.epoch() : forced;
         }
     }
 
@@ -248,5 +264,60 @@ final class Scene {
     /** When all faults were over; {@link #NEVER} before. */
     long healedNanos() {
         return healedNanos;
+    }
+
+    void beginUnderPatroni() {
+        adopted = true;
+    }
+
+    /** Whether an agent answers for that server: not before it has taken it over, nor after a release. */
+    boolean isUnderAgent(InstanceId instance) {
+        return !adopted || pledged.containsKey(instance);
+    }
+
+    /** Whether an operator has had the cluster removed. */
+    boolean isRemoved() {
+        return journal != null && journal.removal().isPresent();
+    }
+
+    /** Whether the orchestrator is to keep an agent running there. */
+    boolean isSupervised(InstanceId instance) {
+        return journal == null
+                || (journal.lifecycle() != Lifecycle.REMOVED
+                        && journal.instance(instance).isPresent()
+                        && Handover.supervises(journal, instance));
+    }
+
+    /** Whether a major upgrade chooses the primary and its synchronous standbys. */
+    boolean isOffline() {
+        return journal != null && MajorUpgrade.isOffline(journal);
+    }
+
+    /** Whether {@code happening} puts other data in place, whose timelines are not comparable with those before. */
+    boolean beginsAnotherHistory(Happening happening) {
+        return happening instanceof Happening.EventPersisted persisted
+                && persisted.event() instanceof MajorUpgradeAdvanced next
+                && next.primary()
+                        .filter(primary ->
+                                !journal().flatMap(ClusterState::system).equals(Optional.of(primary.system())))
+                        .isPresent();
+    }
+
+    /** Whether {@code abort --force} was given and is not answered yet. */
+    boolean isBeingForced() {
+        return forcing;
+    }
+
+    /** Whether an upgrade, an adoption or a release takes the place of the failover policy. */
+    boolean isFailoverSuspended() {
+        return isOffline()
+                || (journal != null
+                        && journal.handover().isPresent()
+                        && journal.handsOff().isPresent());
+    }
+
+    /** Whether {@code abort --force} began that epoch. */
+    boolean isForced(Epoch epoch) {
+        return epoch.equals(forced);
     }
 }

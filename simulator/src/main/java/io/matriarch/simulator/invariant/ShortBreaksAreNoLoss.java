@@ -59,7 +59,7 @@ final class ShortBreaksAreNoLoss implements Checker {
             judge(atNanos, writer, state.get(), lost.instance(), "is recorded as unavailable");
         } else if (event instanceof InstanceJoined joined) {
             state.get().leader().ifPresent(leader -> judge(atNanos, writer, state.get(), leader, joined.instance()));
-        } else if (event instanceof StandbySetChosen chosen) {
+        } else if (event instanceof StandbySetChosen chosen && !scene.isOffline()) {
             if (chosen.standbys().isEmpty()) {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,

@@ -79,6 +79,7 @@ final class SilenceIsNoticed implements Checker {
 
     private void judge(long atNanos, ClusterState state) {
         if (state.lifecycle() == Lifecycle.MANAGED
+                && !scene.isFailoverSuspended()
                 && state.change().isEmpty()
                 && state.suspicion().isEmpty()
                 && scene.troubles().felt(atNanos, NOTICED_NANOS).stream()

@@ -61,8 +61,9 @@ final class StandbySetsAreLeftBehind implements Checker {
             stir(atNanos);
         } else if (happening instanceof EventPersisted
                 && scene.journal()
-                        .filter(state ->
-                                state.change().isPresent() || state.suspicion().isPresent())
+                        .filter(state -> state.change().isPresent()
+                                || state.suspicion().isPresent()
+                                || scene.isFailoverSuspended())
                         .isPresent()) {
             changingNanos = atNanos;
         }
@@ -77,7 +78,9 @@ final class StandbySetsAreLeftBehind implements Checker {
 
     private void judge(long atNanos, StandbyRecord record) {
         var leader = scene.holder().filter(scene::isWritable);
-        if (leader.isEmpty() || !record.epoch().equals(scene.keyEpoch())) {
+        if (leader.filter(scene::isSupervised).isEmpty()
+                || scene.isFailoverSuspended()
+                || !record.epoch().equals(scene.keyEpoch())) {
             return;
         }
         if (!record.isSettled()
@@ -173,6 +176,7 @@ final class StandbySetsAreLeftBehind implements Checker {
                     Fault.ParametersChanged _,
                     Fault.DurabilityChanged _,
                     Fault.ClusterPromoted _,
+                    Fault.Command _,
                     Fault.OnUpstream _ -> false;
         };
     }

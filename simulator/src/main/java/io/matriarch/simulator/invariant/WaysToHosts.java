@@ -26,6 +26,7 @@ final class WaysToHosts {
                     Fault.WalSenderHung _,
                     Fault.ReplayPaused _,
                     Fault.RewindFails _,
+                    Fault.StepFails _,
                     Fault.PromotedByHand _,
                     Fault.DiskRunsFull _,
                     Fault.ConnectionsExhausted _ -> true;
@@ -44,6 +45,7 @@ final class WaysToHosts {
                     Fault.ParametersChanged _,
                     Fault.DurabilityChanged _,
                     Fault.ClusterPromoted _,
+                    Fault.Command _,
                     Fault.OnUpstream _ -> true;
             case Fault.NetworkLossy _,
                     Fault.NetworkSlow _,

@@ -90,6 +90,8 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             }
             case EventPersisted(var _, var _, var _, FailoverStarted started) ->
                 forced = isForced(started) ? started.to() : null;
+            // NoLossWithoutConsent judges what becomes of the writes before.
+            case EventPersisted _ when scene.beginsAnotherHistory(happening) -> last = null;
             case CeasedToBeWritable(var instance, var _) -> writable.remove(instance);
             case WorkEnded(var instance, ServerWork.Count count, WorkResult.Counted(Outcome.Done _, var _)) ->
                 told.put(instance, new ArrayList<>(List.of(count)));
@@ -105,6 +107,9 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     }
 
     private static boolean isForced(FailoverStarted started) {
+        if (started.restored().isPresent()) {
+            return true;
+        }
         return !TheMostAdvancedOfThePledgedLeads.judges(started)
                 && started.evidence().stream().anyMatch(e -> e instanceof Evidence.OrderedByOperator o && o.forced());
     }
@@ -162,7 +167,8 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         if (rpo.isAlwaysQuorum()
                 && before != null
                 && next.current().isEmpty()
-                && !before.current().isEmpty()) {
+                && !before.current().isEmpty()
+                && !scene.isForced(next.epoch())) {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,

@@ -85,6 +85,10 @@ final class WhoCanLeadLeads implements Checker {
     private void judge(long atNanos) {
         var state = scene.journal().orElseThrow();
         var leader = state.leader();
+        if (scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.Command)) {
+            // Operations suspend failover; their trials check O3 instead.
+            return;
+        }
         if (leader.isEmpty()
                 || (state.isQuorum() && mayHaveWaitedForNobody(leader.get()))
                 || scene.troubles().felt(atNanos, rtoNanos).stream().anyMatch(trouble -> holdsUp(scene, trouble))) {
@@ -200,6 +204,7 @@ final class WhoCanLeadLeads implements Checker {
                     Fault.ParametersChanged _,
                     Fault.DurabilityChanged _,
                     Fault.ClusterPromoted _,
+                    Fault.Command _,
                     Fault.OnUpstream _ -> false;
         };
     }

@@ -134,7 +134,7 @@ final class WritableOnlyUnderAuthority implements Checker {
     }
 
     private void judge(long atNanos, InstanceId instance, Optional<InstanceId> holder, String what) {
-        if (holder.isEmpty() && vouches.standFor(instance, atNanos)) {
+        if (!scene.isUnderAgent(instance) || (holder.isEmpty() && vouches.standFor(instance, atNanos))) {
             return;
         }
         var excuse = windows.lapse(instance, atNanos);

@@ -37,6 +37,7 @@ public final class Feasibility {
             case POWER_LOST -> Optional.of("unsynced writes stay in this machine's page cache");
             case DATA_LOST, VOLUME_SWAPPED, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->
                 Optional.of("a host has a single disk, which also holds the agent's state");
+            case COMMAND, STEP_FAILS -> Optional.of("a live run draws its own operations; use --profile operations");
             case REWIND_FAILS -> Optional.of("failures cannot be injected into the real pg_rewind");
             case PROMOTED_BY_HAND -> Optional.of("the live clients write to any server that accepts writes");
             case KILLED_UNDER_LOAD -> Optional.of("the write rate of the live clients is too low");

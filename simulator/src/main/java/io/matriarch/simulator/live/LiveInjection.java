@@ -111,6 +111,7 @@ final class LiveInjection {
                     Fault.ParametersChanged _,
                     Fault.DurabilityChanged _,
                     Fault.ClusterPromoted _,
+                    Fault.Command _,
                     Fault.OnUpstream _ -> throw impossible(fault);
         };
     }
@@ -155,6 +156,7 @@ final class LiveInjection {
                     Fault.OnStorage _,
                     Fault.VolumeSwapped _,
                     Fault.RewindFails _,
+                    Fault.StepFails _,
                     Fault.KilledUnderLoad _,
                     Fault.PromotedByHand _,
                     Fault.LoginsBroken _,

@@ -18,7 +18,8 @@ final class KnownMutants {
                         RepairMutants.all(),
                         QuorumMutants.all(),
                         FailsafeMutants.all(),
-                        DeciderMutants.all())
+                        DeciderMutants.all(),
+                        OperationMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.report;
 
 import io.matriarch.simulator.report.Report.Status;
+import io.matriarch.simulator.sla.Outages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -208,6 +209,11 @@ public final class SummaryText {
     }
 
     private static void exclusions(Report report, List<String> lines) {
+        report.exclusions().stream()
+                .filter(row -> row.reason().startsWith(Outages.ONE_HOST_LOST))
+                .forEach(row -> lines.add("       %s: at most %s in %s"
+                        .formatted(
+                                row.reason(), Words.millis(row.longestMs()), Words.counted(row.outages(), "outage"))));
         var outages = report.exclusions().stream()
                 .mapToLong(Report.Exclusion::outages)
                 .sum();

@@ -47,6 +47,9 @@ public final class Outages {
     public static final String NOBODY_ASKED =
             "there was no synchronous standby yet, so none was eligible for promotion";
 
+    /** Begins the reason of an outage that is held to the limit for operations; the operation and its phase follow. */
+    public static final String ONE_HOST_LOST = "one host lost in ";
+
     private static final long LEAST_NANOS = Duration.ofMillis(LEAST_MILLIS).toNanos();
 
     private final Scope scope;

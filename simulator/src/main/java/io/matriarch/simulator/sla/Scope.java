@@ -87,6 +87,7 @@ final class Scope {
             case Fault.JournalDown _, Fault.JournalSlow _, Fault.JournalAmbiguous _ ->
                 Optional.of("the journal could not be written");
             case Fault.LoginsBroken _ -> Optional.of("the old primary's host was reachable, but could not be fenced");
+            case Fault.Command _ -> Optional.of("an operation was in progress");
             case Fault.Pause _ -> Optional.of("the cluster was paused");
             case Fault.ConnectionsExhausted _ -> Optional.of("clients and agents could not connect");
             case Fault.NodeHalfCutOff _,
@@ -104,6 +105,7 @@ final class Scope {
                     Fault.WalSenderHung _,
                     Fault.ReplayPaused _,
                     Fault.RewindFails _,
+                    Fault.StepFails _,
                     Fault.PromotedByHand _,
                     Fault.DiskRunsFull _,
                     Fault.HostCrashed _,

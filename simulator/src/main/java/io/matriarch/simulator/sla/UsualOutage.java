@@ -58,6 +58,7 @@ public enum UsualOutage {
                     RESTART,
                     PARAMETERS_CHANGED,
                     CLUSTER_PROMOTED -> Optional.of(AT_ONCE);
+            case COMMAND, STEP_FAILS -> Optional.empty();
             case DISK_FULL -> Optional.of(WITHOUT_ROOM);
             case CUT_FROM_PEERS -> Optional.of(WITHOUT_STANDBYS);
             case VOLUME_SWAPPED -> Optional.of(WITHOUT_DATA);

@@ -42,18 +42,21 @@ final class Injection {
     private static final Duration SHORTEST_RECORDED_DELAY = Duration.ofMillis(250);
 
     private final World world;
+    private final PlannedCommands commands;
     private final Holds holds = new Holds();
     private final Set<Ongoing> ongoing = new LinkedHashSet<>();
     private Optional<Node> lastLeader = Optional.empty();
     private final List<PlannedFault> awaiting = new ArrayList<>();
     private boolean healed;
     private int declarations;
+    private int due;
 
     /** What the inventory says by now. */
     private ClusterSettings declared;
 
     Injection(World world) {
         this.world = world;
+        this.commands = new PlannedCommands(world);
         this.declared = world.spec.settings();
         world.history.listen((_, happening) -> hear(happening));
     }
@@ -90,20 +93,31 @@ final class Injection {
                 var cue = planned.upon().orElseThrow();
                 if (cue.moment() == moment.get()) {
                     awaiting.remove(planned);
+                    due++;
                     world.time.after(cue.after(), () -> happenUnlessHealed(planned));
                 }
             }
         }
     }
 
+    /** Whether a fault is about to begin, or is going to end by itself. */
+    boolean isBusy() {
+        return due > 0 || ongoing.stream().anyMatch(fault -> !fault.fault().isPermanent());
+    }
+
     private void happenUnlessHealed(PlannedFault planned) {
+        due--;
         if (!healed) {
             happen(planned);
         }
     }
 
     private void happen(PlannedFault planned) {
-        var targets = targets(planned.fault());
+        happen(planned, targets(planned.fault()));
+    }
+
+    /** On those nodes, whatever its target. */
+    void happen(PlannedFault planned, List<Node> targets) {
         var on = targets.stream().map(node -> node.instance().value()).collect(Collectors.joining(", "));
         world.history.note(new Happening.FaultBegan(planned, on));
         var fault = new Ongoing(planned, on, start(planned.fault(), targets));
@@ -176,6 +190,9 @@ final class Injection {
             }
             case Fault.DurabilityChanged() ->
                 holds.hold("durability changed", () -> declareDurability(true), () -> declareDurability(false));
+            case Fault.Command(var name) ->
+                once(() -> commands.give(
+                        name, leader().instance(), standbys().getLast().instance()));
             case Fault.ClusterPromoted() -> once(this::promote);
             case Fault.OnUpstream onUpstream -> onUpstream(onUpstream, world.outside.orElseThrow());
             case Fault.Pause() ->
@@ -255,6 +272,7 @@ final class Injection {
             case Fault.WalSenderHung _ -> toggle("sender for " + node.place(), postgres::hangSender);
             case Fault.ReplayPaused _ -> toggle("replay " + node.place(), postgres::pauseReplay);
             case Fault.PromotedByHand _ -> once(postgres::promoteByHand);
+            case Fault.StepFails _ -> toggle("steps " + node.place(), postgres.files()::failSteps);
             case Fault.RewindFails _ -> toggle("rewind " + node.place(), postgres::failRewinds);
             case Fault.HostCrashed _ -> holds.hold("host " + node.place(), () -> node.crash(false), node::boot);
             case Fault.PowerLost _ -> holds.hold("host " + node.place(), () -> node.crash(true), node::boot);

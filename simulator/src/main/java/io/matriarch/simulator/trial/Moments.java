@@ -2,12 +2,25 @@ package io.matriarch.simulator.trial;
 
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStarted;
+import io.matriarch.protocol.event.InstanceTaskCompleted;
+import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.MajorUpgradeStarted;
+import io.matriarch.protocol.event.PasswordRotationStarted;
+import io.matriarch.protocol.event.PasswordsDistributed;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.RolloutStarted;
+import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.ScheduleTriggered;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
@@ -45,6 +58,22 @@ final class Moments {
             case BootstrapCompleted _, LeaderPromoted _, FailoverCompleted _, SwitchoverCompleted _ ->
                 Optional.of(Moment.COMPLETED);
             case RevocationAbandoned _, FailoverAbandoned _, SwitchoverAbandoned _ -> Optional.of(Moment.ABANDONED);
+            case InstanceTaskStarted _ -> Optional.of(Moment.TASK_STARTED);
+            case InstanceTaskCompleted _ -> Optional.of(Moment.TASK_COMPLETED);
+            case RolloutStarted _ -> Optional.of(Moment.ROLLOUT_STARTED);
+            case PasswordRotationStarted _ -> Optional.of(Moment.ROTATION_STARTED);
+            case PasswordsDistributed _ -> Optional.of(Moment.PASSWORDS_DISTRIBUTED);
+            case ScheduleCreated _ -> Optional.of(Moment.SCHEDULE_CREATED);
+            case ScheduleTriggered _ -> Optional.of(Moment.SCHEDULE_TRIGGERED);
+            case ClusterRemovalStarted _ -> Optional.of(Moment.REMOVAL_STARTED);
+            case MajorUpgradeStarted _ -> Optional.of(Moment.UPGRADE_CHECKING);
+            case MajorUpgradeAdvanced e ->
+                Optional.of(Moment.valueOf("UPGRADE_" + e.phase().name()));
+            case HandoverStarted e ->
+                Optional.of(Moment.valueOf("HANDOVER_" + e.step().name()));
+            case HandoverProgressed e ->
+                Optional.of(Moment.valueOf("HANDOVER_" + e.step().name()));
+            case HandoverEnded _ -> Optional.of(Moment.HANDOVER_ENDED);
             default -> Optional.empty();
         };
     }

@@ -81,6 +81,7 @@ public final class Trial implements TrialRunner {
         private final History history;
         private final World world;
         private final Injection injection;
+        private final OperationRun operations;
         private final List<Violation> violations = new ArrayList<>();
         private final Coverage coverage = new Coverage();
         private final Checkers checkers;
@@ -97,6 +98,7 @@ public final class Trial implements TrialRunner {
             // is built.
             var usual = settings.isUsual()
                     && !plan.whileBuilding()
+                    && plan.commands().isEmpty()
                     && plan.zones().count() == 0
                     && plan.nodes() - plan.offline() > FaultPlan.LEAST_NODES;
             var disks = new WorldDisks(this::node);
@@ -104,6 +106,9 @@ public final class Trial implements TrialRunner {
                     ? Checkers.whereAgentsDecide(settings.bounds(), disks, violations::add)
                     : Checkers.all(settings.bounds(), disks, usual, violations::add);
             checkers.requireRecordedInputs();
+            if (!plan.commands().isEmpty()) {
+                checkers.expectOperations(disks, plan.beginsUnderPatroni());
+            }
             if (hasStorageFaults()) {
                 checkers.distrustDisks();
             }
@@ -117,6 +122,7 @@ public final class Trial implements TrialRunner {
             }
             world = new World(runtime, settings, plan, seed, history);
             injection = new Injection(world);
+            operations = new OperationRun(runtime, world, injection, checkers, seed, violations::add);
         }
 
         private boolean hasStorageFaults() {
@@ -139,7 +145,7 @@ public final class Trial implements TrialRunner {
                     seed,
                     plan,
                     violations,
-                    checkers.outages(),
+                    operations.classify(checkers.outages()),
                     checkers.losses(),
                     history.digest(),
                     history.length(),
@@ -151,6 +157,13 @@ public final class Trial implements TrialRunner {
 
         private void live() {
             build();
+            if (!plan.commands().isEmpty()) {
+                if (violations.isEmpty()) {
+                    operations.run(plan);
+                }
+                end();
+                return;
+            }
             if (violations.isEmpty()) {
                 runtime.runUntil(Math.max(calmNanos, runtime.time().nowNanos()));
                 comeRight();
@@ -176,7 +189,11 @@ public final class Trial implements TrialRunner {
             if (seed % REREAD_EVERY == 0) {
                 read();
             }
-            declare();
+            if (plan.beginsUnderPatroni()) {
+                world.patroni.start();
+            } else {
+                declare();
+            }
             var limit = (plan.whileBuilding() ? settings.length().plus(PATIENCE) : BUILDING).toNanos();
             while (!world.isWhole() && runtime.time().nowNanos() < limit) {
                 runtime.runUntil(runtime.time().nowNanos() + GLANCE.toNanos());
@@ -232,6 +249,10 @@ public final class Trial implements TrialRunner {
         private void plan() {
             var time = world.time;
             var start = time.nowNanos();
+            if (!plan.commands().isEmpty()) {
+                planFaults(start, Long.MAX_VALUE);
+                return;
+            }
             var over = Math.max(settings.faultsUntil().toNanos(), start);
             calmNanos = plan.faults().stream()
                     .mapToLong(fault -> fault.upon().isPresent()
@@ -244,15 +265,7 @@ public final class Trial implements TrialRunner {
                 calmNanos = over;
             }
             wholeNanos = calmNanos;
-            // Who waits for something does so before anything else happens at that moment.
-            for (var fault : plan.faults().stream()
-                    .sorted(Comparator.comparing(fault -> fault.upon().isEmpty()))
-                    .toList()) {
-                var at = start + fault.at().toNanos();
-                if (at < over) {
-                    time.at(at, () -> injection.begin(fault));
-                }
-            }
+            planFaults(start, over);
             time.at(over, () -> {
                 injection.heal();
                 history.note(new Happening.Healed());
@@ -260,6 +273,18 @@ public final class Trial implements TrialRunner {
                     new StorageOperator(world).lookLater();
                 }
             });
+        }
+
+        private void planFaults(long start, long over) {
+            // Who waits for something does so before anything else happens at that moment.
+            for (var fault : plan.faults().stream()
+                    .sorted(Comparator.comparing(fault -> fault.upon().isEmpty()))
+                    .toList()) {
+                var at = start + fault.at().toNanos();
+                if (at < over) {
+                    world.time.at(at, () -> injection.begin(fault));
+                }
+            }
         }
 
         private void planDelays(long startNanos, long overNanos) {

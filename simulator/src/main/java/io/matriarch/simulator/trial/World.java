@@ -2,11 +2,13 @@ package io.matriarch.simulator.trial;
 
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.lease.EpochRecord;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Interior;
@@ -22,6 +24,8 @@ import io.matriarch.simulator.world.client.Clients;
 import io.matriarch.simulator.world.client.Server;
 import io.matriarch.simulator.world.etcd.VirtualCaller;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
+import io.matriarch.simulator.world.internal.VirtualHandover;
+import io.matriarch.simulator.world.internal.VirtualPatroni;
 import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.node.VirtualConnector;
 import io.matriarch.simulator.world.orchestrator.Orchestrators;
@@ -55,6 +59,7 @@ final class World {
     final Orchestrators orchestrators;
     final Clients clients;
     final ClusterSpec spec;
+    final VirtualPatroni patroni;
 
     /** Of which the cluster is a standby, at first. */
     final Optional<OutsidePrimary> outside;
@@ -66,6 +71,9 @@ final class World {
     private final TreeMap<NodeAddress, Node> byAddress = new TreeMap<>();
     private final TreeMap<Integer, VirtualConnector> connectors = new TreeMap<>();
     private final TreeMap<Integer, VirtualCaller> callers = new TreeMap<>();
+    private final TreeMap<Integer, VirtualHandover> handovers = new TreeMap<>();
+    private ClusterState state = ClusterState.unknown(CLUSTER);
+    private int replayed;
     private long operations;
     private long clockOffsetNanos;
     private boolean independent;
@@ -84,7 +92,7 @@ final class World {
                 : Optional.empty();
         spec = new ClusterSpec(
                 CLUSTER,
-                declared(plan.zones().declaredIn(settings.cluster())),
+                withBackups(plan, declared(plan.zones().declaredIn(settings.cluster()))),
                 Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
         bounds = settings.bounds();
         for (var instance : spec.instances()) {
@@ -95,9 +103,13 @@ final class World {
             if (plan.agentsDecide()) {
                 node.runUnderSystemd();
             }
+            if (!plan.commands().isEmpty()) {
+                postgres.reportContents();
+            }
             nodes.put(instance.id(), node);
             byAddress.put(instance.address(), node);
         }
+        patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
         orchestrators = new Orchestrators(
                 runtime, time, chance, calibration, history, CLUSTER, number -> surroundings(number, chance, settings));
         clients = new Clients(
@@ -108,6 +120,14 @@ final class World {
                 nodes.values().stream().<Server>map(ClientDoor::new).toList(),
                 settings.workload());
         orchestrators.whenGone(this::disconnect);
+    }
+
+    /** An adoption refuses an inventory with backups. */
+    private static ClusterSettings withBackups(FaultPlan plan, ClusterSettings settings) {
+        return plan.commands().isEmpty() || plan.beginsUnderPatroni()
+                ? settings
+                : settings.withPeriphery(
+                        settings.around().withBackups(Optional.of(BackupSpec.LOCAL.withFirst(Optional.of(false)))));
     }
 
     private ClusterSettings declared(ClusterSettings settings) {
@@ -125,6 +145,7 @@ final class World {
 
     private void disconnect(int orchestrator) {
         Optional.ofNullable(callers.remove(orchestrator)).ifPresent(VirtualCaller::forget);
+        Optional.ofNullable(handovers.remove(orchestrator)).ifPresent(VirtualHandover::gone);
         var connector = connectors.remove(orchestrator);
         if (connector != null) {
             connector.gone();
@@ -144,6 +165,8 @@ final class World {
         connectors.put(number, connector);
         var caller = etcd.caller(place);
         callers.put(number, caller);
+        var handover = new VirtualHandover(place, time, network, etcd, patroni, this::node);
+        handovers.put(number, handover);
         InstantSource clock = () -> time.instant().plusNanos(clockOffsetNanos);
         return new Surroundings(
                 connector,
@@ -153,7 +176,8 @@ final class World {
                 time::nowNanos,
                 () -> new OperationId("op-" + ++operations),
                 instance -> chance.of("supervisor " + place + " " + instance),
-                Optional.of(_ -> caller));
+                Optional.of(_ -> caller),
+                handover);
     }
 
     private Optional<VirtualPostgres> postgresAt(NodeAddress address) {
@@ -280,5 +304,14 @@ final class World {
                         .filter(declared -> declared.id().equals(node.instance()))
                         .flatMap(declared -> declared.patroni().replicatefrom().stream())
                         .anyMatch(node.postgres()::isStreamingFrom);
+    }
+
+    /** What the journal says now. */
+    ClusterState state() {
+        var journal = orchestrators.journal();
+        for (; replayed < journal.size(); replayed++) {
+            state = state.evolve(journal.get(replayed).event());
+        }
+        return state;
     }
 }

@@ -120,14 +120,22 @@ class PlanFileTest {
                         "x.json: faults[5].lasts: expected a duration such as 12.345s, 200ms or PT12.345S",
                         "x.json: faults[5].outgoing: 'yes': expected true or false",
                         "x.json: faults[6].upon: 'lunch': expected one of the triggers decided, pledged, handed-over,"
-                                + " writes-ended, key-gone, key-taken, promoted, completed, abandoned, streaming, decider-acquired",
+                                + " writes-ended, key-gone, key-taken, promoted, completed, abandoned, streaming, decider-acquired"
+                                + ", task-started, task-completed, rollout-started, rotation-started, passwords-distributed"
+                                + ", schedule-created, schedule-triggered, removal-started, upgrade-checking, upgrade-rehearsing"
+                                + ", upgrade-stopping, upgrade-upgrading, upgrade-linking, upgrade-starting, upgrade-analyzing"
+                                + ", upgrade-extensions, upgrade-backup, upgrade-unconfirmed, upgrade-confirming, upgrade-aborting"
+                                + ", upgrade-rolling-back, upgrade-restarting, upgrade-closing, handover-install, handover-pause-patroni"
+                                + ", handover-verify, handover-prepare, handover-start-standby-agents, handover-start-primary-agent, handover-move-standby"
+                                + ", handover-manage-primary, handover-drop-slots, handover-undo, handover-suspend, handover-stop-agents"
+                                + ", handover-restore-patroni, handover-start-patroni, handover-resume-patroni, handover-ended",
                         "x.json: faults[7].after: expected a duration such as 12.345s, 200ms or PT12.345S",
                         "x.json: faults[8].after: '1s': after requires upon",
                         "x.json: faults[9]: '7': expected an object with at, fault and the fault's parameters",
                         "x.json: profile: 'swarn': unknown profile; did you mean swarm?; use one of single-fault, pair,"
                                 + " cascade, moments, swarm, calm, bootstrap, gray, quorum, quorum-cascade, quorum-moments,"
                                 + " quorum-swarm, busy, quorum-busy, unusual, quorum-unusual, standby-cluster, quorum-standby-cluster,"
-                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
+                                + " no-orchestrator, no-orchestrator-cascade, hand-over, quorum-no-orchestrator, quorum-no-orchestrator-cascade, quorum-hand-over, storage, async-storage, operations, async-operations, zone-loss, zone-loss-no-orchestrator, zone-cascade,"
                                 + " postgres, node, network, etcd, orchestrator, operator, or the name of a fault",
                         "x.json: seed: '1.5': expected an integer",
                         "x.json: settings.pg_rto: '30': expected a duration such as 12.345s, 200ms or PT12.345S",

@@ -26,6 +26,8 @@ class ProfileTest {
             FaultKind.ORCHESTRATORS_WITHOUT_JOURNAL,
             FaultKind.ORCHESTRATORS_BACK,
             FaultKind.OLD_AGENT,
+            FaultKind.COMMAND,
+            FaultKind.STEP_FAILS,
             FaultKind.AGENT_BROKEN,
             FaultKind.LOGINS_BROKEN,
             FaultKind.KILLED_UNDER_LOAD,
@@ -164,7 +166,7 @@ class ProfileTest {
                         .flatMap(fault -> fault.upon().stream())
                         .map(Cue::moment)
                         .distinct())
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Moment.DECIDER_ACQUIRED)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.range(Moment.DECIDED, Moment.STREAMING));
     }
 
     @Test
@@ -192,6 +194,9 @@ class ProfileTest {
                 assertThat(plan.faults())
                         .allSatisfy(fault ->
                                 assertThat(kinds).contains(fault.fault().kind()))
+
+                        // A trial of operations lasts until they have ended.
+                        .filteredOn(_ -> profile.style() != Profile.Style.OPERATIONS)
                         .allSatisfy(fault -> assertThat(fault.until()).isLessThanOrEqualTo(Duration.ofSeconds(3)));
             }
         }

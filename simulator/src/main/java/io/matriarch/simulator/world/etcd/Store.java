@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -37,6 +38,8 @@ final class Store {
 
     /** Of an empty etcd it is 1. */
     private long revision = 1;
+
+    private long patroniLease;
 
     /**
      * @param onChange hears when the cluster's leader or epoch key has changed
@@ -151,6 +154,9 @@ final class Store {
         if (remove((_, stored) -> stored.leaseId() == leaseId)) {
             revision++;
         }
+        if (leaseId == patroniLease) {
+            onChange.run();
+        }
         if (taken != null && taken.leaseId() == leaseId) {
             history.note(new Happening.KeyGone(taken.value(), why, revision));
             taken = null;
@@ -173,6 +179,19 @@ final class Store {
         if (cluster != null) {
             DeciderNotes.note(history, new DeciderKeys(cluster), key, value);
         }
+    }
+
+    void takeAsPatroni(String member, long leaseId) {
+        patroniLease = leaseId;
+        keys.put(Objects.requireNonNull(cluster).leader(), new Stored(member, ++revision, leaseId));
+        onChange.run();
+    }
+
+    /** By which that member of Patroni holds the leader key. */
+    Optional<Long> patroniLease(String member) {
+        return attended(cluster == null ? null : cluster.leader())
+                .filter(key -> key.leaseId() == patroniLease && key.value().equals(member))
+                .map(Stored::leaseId);
     }
 
     // What people do by hand

@@ -14,11 +14,13 @@ import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +109,28 @@ public final class VirtualEtcd {
     /** The calls of one process on {@code from} for the decider key. */
     public VirtualCaller caller(Place from) {
         return new VirtualCaller(this, from);
+    }
+
+    /** Whether a call from there would be answered now. */
+    public boolean answers(Place from) {
+        return works()
+                && IntStream.rangeClosed(1, MEMBERS).anyMatch(member -> network.connects(from, Place.ofEtcd(member)));
+    }
+
+    /** A transaction that takes no time, for a caller that blocks. */
+    public EtcdReply<EtcdTransaction.Answer> transactNow(Place from, EtcdTransaction transaction) {
+        return answers(from) ? transact(transaction) : new EtcdReply.Silence<>("timed out");
+    }
+
+    /** A member of Patroni renews the leader key, or acquires it if it is free. Returns whether it holds it. */
+    public boolean leadAsPatroni(LeaderKeys keys, InstanceId member, Duration ttl) {
+        attend(keys);
+        if (holder().isEmpty()) {
+            store.takeAsPatroni(member.value(), leases.grant(ttl.toSeconds()));
+        }
+        return store.patroniLease(member.value())
+                .filter(lease -> leases.keepAlive(lease) > 0)
+                .isPresent();
     }
 
     // Faults

@@ -1,16 +1,19 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.agent.AgentState;
+import io.matriarch.agent.Pledge;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
+import io.matriarch.simulator.world.internal.HandoverFiles;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,6 +35,7 @@ public final class Node {
     private static final Duration RESTART_AFTER = Duration.ofMillis(500);
 
     private final Host host;
+    private final HandoverFiles handover = new HandoverFiles();
     private final NodeAddress address;
     private final VirtualTime time;
     private Optional<VirtualAgent> agent = Optional.empty();
@@ -235,6 +239,21 @@ public final class Node {
         return logins;
     }
 
+    public HandoverFiles handover() {
+        return handover;
+    }
+
+    /** Ends the agent and its watchdog process, and deletes their state; PostgreSQL runs on. */
+    public void uninstallAgent() {
+        last = Optional.empty();
+        if (process().isEmpty()) {
+            host.history().note(new Happening.AgentEnded(instance(), Happening.AgentEnded.RELEASED));
+        }
+        endAgent(Happening.AgentEnded.RELEASED);
+        endDeadman();
+        host.pledges().restore(Pledge.NONE);
+    }
+
     public void killDeadman() {
         host.deadman().kill();
     }
@@ -320,7 +339,7 @@ public final class Node {
     /** The agent's process, started now when there is none. */
     VirtualAgent startAgent(AgentConfig config) {
         return process().orElseGet(() -> {
-            var started = new VirtualAgent(host, config, ++processes);
+            var started = new VirtualAgent(host, handover, config, ++processes);
             agentSinceNanos = time.nowNanos();
             agent = Optional.of(started);
             last = agent;

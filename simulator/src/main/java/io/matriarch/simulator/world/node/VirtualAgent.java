@@ -17,6 +17,7 @@ import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
@@ -24,6 +25,7 @@ import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.world.etcd.VirtualLease;
+import io.matriarch.simulator.world.internal.HandoverFiles;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -77,6 +79,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private final FromAgent.Welcome welcome;
     private final VirtualLease lease;
     private final VirtualFenceWatch fence;
+    private final VirtualUpgradeWorker upgrades;
     private final NodeClock.Timer wake;
     private final ArrayDeque<Input> inputs = new ArrayDeque<>();
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
@@ -97,6 +100,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private boolean frozen;
     private boolean ended;
     private long lastChannel;
+    private int serving;
     private long deciderLives;
 
     /** How long the next look takes. */
@@ -113,19 +117,25 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private long countedFrom;
 
     /** Starts it; it listens after a while. */
-    VirtualAgent(Host host, AgentConfig config, long processId) {
+    VirtualAgent(Host host, HandoverFiles handover, AgentConfig config, long processId) {
         this.host = host;
         this.config = config;
         welcome = new FromAgent.Welcome(ToAgent.PROTOCOL_VERSION, "simulated", host.instance(), processId);
         lease = host.etcd()
                 .lease(host.place(), host.instance(), config.settings().namespace());
         fence = new VirtualFenceWatch(this, host);
+        upgrades = new VirtualUpgradeWorker(host, this);
+        var takeover = new VirtualTakeover(host, handover, this, lease);
         wake = host.clock().timer(() -> execute(this::tick));
         lookNanos = host.postgres().drawLookNanos();
         settings = ServerSettings.of(config);
         host.history().note(new Happening.AgentStarted(host.instance()));
         var starting = host.calibration().agentStart().drawNanos(host.random());
-        host.clock().after(starting, () -> execute(() -> host.pledges().read(pledge -> execute(() -> begin(pledge)))));
+        host.clock()
+                .after(
+                        starting,
+                        () -> execute(() ->
+                                takeover.ifPlanned(() -> host.pledges().read(pledge -> execute(() -> begin(pledge))))));
     }
 
     private void begin(Pledge pledge) {
@@ -268,7 +278,11 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             if (message instanceof ToAgent.Hello(var _, var orchestrator)) {
                 greet(channel, orchestrator);
             } else if (channel.orchestrator.isPresent() && channels.contains(channel)) {
-                put(new Input.Received(channel.id, message));
+                if (message instanceof ToAgent.Upgrade(var upgrade)) {
+                    upgrades.receive(upgrade);
+                } else {
+                    put(new Input.Received(channel.id, message));
+                }
             }
         });
     }
@@ -372,6 +386,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         }
         if (!ended) {
             sleep(step);
+            upgrades.pursue();
         }
     }
 
@@ -418,9 +433,19 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                                 address,
                                 patience,
                                 result -> put(new Input.Probed(id, Optional.of(new HostProbe(address, result)))));
-            // No cluster of this world declares backups, and an agent asks for none by itself.
-            case Action.LookAtArchive _, Action.CancelJob _, Action.Backup _, Action.Restore _ ->
-                throw new IllegalStateException("a backup: " + action);
+
+            case Action.LookAtArchive look ->
+                put(new Input.ArchiveSeen(look.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+            case Action.Backup backup ->
+                host.postgres().files().backUp(outcome -> put(new Input.BackedUp(backup.id(), outcome)));
+            case Action.Restore restore ->
+                host.postgres()
+                        .files()
+                        .restore(restore.operation(), outcome -> put(new Input.BackedUp(restore.id(), outcome)));
+            case Action.CancelJob cancel ->
+                host.postgres()
+                        .files()
+                        .cancel(cancel.operation(), cancel.running().isPresent());
             case Action.Call(var id, var call) -> call(id, call, now.config());
             case Action.Save(var id, var pledge) ->
                 host.pledges().write(pledge, this, onDisk -> put(new Input.Saved(id, onDisk)));
@@ -475,8 +500,10 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         host.history()
                 .note(new Happening.WorkBegun(
                         host.instance(), work, now.pledge().accepted()));
+        serving++;
         host.postgres().perform(work, settings, progress -> put(new Input.Progressed(id, progress)), result -> {
             host.history().note(new Happening.WorkEnded(host.instance(), work, result));
+            serving--;
             put(new Input.Ended(id, result));
         });
     }
@@ -502,7 +529,15 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         }
         decider.ifPresent(running -> running.reported(
                 new OwnView(keptConfig(), state.orElseThrow().pledge().assignment(), report)));
-        var message = new FromAgent.Reported(report);
+        broadcast(new FromAgent.Reported(report));
+    }
+
+    /** Whether no work on the server is under way. */
+    boolean isIdle() {
+        return serving == 0;
+    }
+
+    void broadcast(FromAgent message) {
         for (var i = 0; i < channels.size(); i++) {
             if (channels.get(i).orchestrator.isPresent()) {
                 say(channels.get(i), message);

@@ -3,6 +3,7 @@ package io.matriarch.simulator.world.node;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.PasswordChange;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.RoleName;
 import java.util.List;
@@ -23,7 +24,7 @@ final class VirtualConfigs {
                 passwords.put(role.name(), new Secret(role.name().value() + " " + role.passwordRevision()));
             }
         }
-        return new AgentConfig(
+        var plain = new AgentConfig(
                 profile.instance(),
                 profile.address(),
                 "/pg",
@@ -35,5 +36,9 @@ final class VirtualConfigs {
                 new Secret("postgres"),
                 new Secret("replicator"),
                 passwords);
+        var config = profile.rotation()
+                .map(step -> plain.with(new PasswordChange(step.mark(), List.of())))
+                .orElse(plain);
+        return profile.handsOff() ? config.withHandsOff() : config;
     }
 }

@@ -164,4 +164,10 @@ final class VirtualDeadman {
             timer.set(clock.nanos() + BETWEEN_LOOKS);
         }
     }
+
+    /** A takeover starts one before the agent asks for it. */
+    void startAtRest() {
+        end();
+        vigil = REST;
+    }
 }

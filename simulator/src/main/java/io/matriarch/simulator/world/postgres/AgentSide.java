@@ -14,6 +14,7 @@ final class AgentSide {
     final Machine machine;
     final Server server;
     final Disk disk;
+    final Contents contents = new Contents();
 
     /** Whether the server has accepted a connection since it was started. */
     boolean answered;
@@ -61,6 +62,7 @@ final class AgentSide {
     void ended() {
         incarnation++;
         exitListeners.clear();
+        contents.forget();
         answered = false;
         endedOnPurpose = false;
         endKnown = false;

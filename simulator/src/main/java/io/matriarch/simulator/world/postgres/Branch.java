@@ -23,6 +23,11 @@ final class Branch {
 
     private @Nullable TimelineHistory history;
 
+    /** Of the first timeline after pg_upgrade: the old system's last one, whose commits up to {@link #upgradedAt} it has. */
+    private @Nullable Branch upgradedFrom;
+
+    private long upgradedAt;
+
     private Branch(Timeline timeline, @Nullable Branch parent, long forkedAt, InstanceId founder) {
         this.timeline = timeline;
         this.parent = parent;
@@ -109,5 +114,20 @@ final class Branch {
             history = known;
         }
         return known;
+    }
+
+    /** The first timeline of the system that pg_upgrade makes of this one. */
+    Branch upgraded(long end, InstanceId by) {
+        var first = first(by);
+        first.upgradedFrom = this;
+        first.upgradedAt = end;
+        return first;
+    }
+
+    /** As {@link #passesThrough}, also across major upgrades. */
+    boolean inherits(Branch other, long lsn) {
+        var first = at(0);
+        return passesThrough(other, lsn)
+                || (first.upgradedFrom != null && lsn <= first.upgradedAt && first.upgradedFrom.inherits(other, lsn));
     }
 }

@@ -3,8 +3,10 @@ package io.matriarch.simulator.world.postgres;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -13,10 +15,10 @@ import java.util.random.RandomGenerator;
  */
 final class Data {
 
-    /** PostgreSQL's major version, and as {@code server_version_num}. */
+    /** PostgreSQL's major version before any upgrade. */
     static final int MAJOR = 15;
 
-    static final int VERSION = 150_008;
+    private static final int MINOR = 8;
     static final long SEGMENT_BYTES = 16L << 20;
     private static final long FIRST_END = 0x154_0000L;
 
@@ -33,6 +35,9 @@ final class Data {
     long recoveryNanos;
     /** The oldest WAL that is still there. */
     long oldest;
+
+    int major = MAJOR;
+    Optional<OperationId> restoredBy = Optional.empty();
 
     boolean standby;
     boolean cleanlyShutDown;
@@ -83,6 +88,7 @@ final class Data {
     static Data copyOf(Data source, long redo, long end) {
         var data = new Data(source.system, source.branch.at(end), end, new Slots());
         data.standby = true;
+        data.major = source.major;
         data.replicator = source.replicator;
         data.newest = source.newest;
         data.redo = redo;
@@ -93,6 +99,7 @@ final class Data {
     /** What pg_rewind makes of {@code old}: the source's files, its own slots. */
     static Data rewound(Data old, Data source, long redo, long end) {
         var data = new Data(source.system, source.branch.at(end), end, old.slots);
+        data.major = source.major;
         data.replicator = source.replicator;
         data.newest = source.newest;
         data.redo = redo;
@@ -104,6 +111,8 @@ final class Data {
     Data snapshot() {
         var copy = new Data(system, branch, flushed, slots);
         copy.redo = redo;
+        copy.major = major;
+        copy.restoredBy = restoredBy;
         copy.oldest = oldest;
         copy.standby = standby;
         copy.cleanlyShutDown = cleanlyShutDown;
@@ -215,10 +224,26 @@ final class Data {
                 standby,
                 cleanlyShutDown && !running,
                 new Lsn(redo),
-                MAJOR);
+                major,
+                restoredBy);
     }
 
     static long segmentOf(long position) {
         return position / SEGMENT_BYTES * SEGMENT_BYTES;
+    }
+
+    /** As {@code server_version_num}. */
+    int version() {
+        return major * 10_000 + MINOR;
+    }
+
+    /** What pg_upgrade makes of it: another system on timeline 1, without slots, whose WAL begins in a later segment. */
+    Data upgraded(SystemIdentifier next, int version, InstanceId by) {
+        var data = new Data(
+                next, branch.upgraded(flushed, by), segmentOf(flushed) + SEGMENT_BYTES + FIRST_END, new Slots());
+        data.major = version;
+        data.replicator = replicator;
+        data.cleanlyShutDown = true;
+        return data;
     }
 }

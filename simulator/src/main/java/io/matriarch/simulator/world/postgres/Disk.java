@@ -109,4 +109,20 @@ final class Disk {
         data = null;
         unusable = null;
     }
+
+    /** Renames the data directory, if there is a whole one; the caller keeps it. */
+    @Nullable
+    Data takeAway() {
+        var taken = data;
+        data = null;
+        return taken;
+    }
+
+    /** Renames it to what is deleted once a clone streams. */
+    void retire() {
+        if (data != null) {
+            replaced.add(data);
+            data = null;
+        }
+    }
 }

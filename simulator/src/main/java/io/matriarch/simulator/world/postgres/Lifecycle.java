@@ -175,6 +175,7 @@ final class Lifecycle {
 
     void reconfigure(ServerSettings settings, Consumer<WorkResult> done) {
         agent.after(FILE_NANOS, () -> {
+            agent.contents.configured(settings);
             server.configure(Parameters.of(settings));
             done.accept(AgentSide.done());
         });
@@ -298,12 +299,13 @@ final class Lifecycle {
             }
             server.configure(Parameters.of(settings));
             converge(settings);
+            agent.contents.applied(settings, server.isPrimary());
             agent.after(agent.machine.draw(agent.machine.calibration.look()), () -> done.accept(AgentSide.done()));
         });
     }
 
     /** A slot for every other member; those of ours that nobody needs go. A standby gets no roles. */
-    private void converge(ServerSettings settings) {
+    void converge(ServerSettings settings) {
         server.settle();
         var data = server.data();
         var self = agent.machine.self;

@@ -164,10 +164,10 @@ final class Sight {
                 standby ? Optional.of(new Lsn(server.replayed())) : Optional.empty(),
                 standby ? Optional.of(upstream()) : Optional.empty(),
                 server.senders.links(),
-                Optional.of(Data.VERSION),
+                Optional.of(data.version()),
                 Optional.empty(),
                 supplies(),
-                Optional.of(server.said()),
+                Optional.of(agent.contents.addTo(server.said(), standby)),
                 waits ? Optional.of(WAITING_FOR_WAL) : Optional.empty());
     }
 

@@ -18,6 +18,7 @@ import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
+import io.matriarch.simulator.world.internal.OperationFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,7 @@ public final class VirtualPostgres {
     private final Counting counting;
     private final Copies copies;
     private final Sight sight;
+    private final Directories directories;
     private final Peers peers;
 
     public VirtualPostgres(
@@ -80,6 +82,7 @@ public final class VirtualPostgres {
         counting = new Counting(agent, lifecycle);
         copies = new Copies(agent, questions);
         sight = new Sight(agent);
+        directories = new Directories(agent, other -> peers.at(other).orElseThrow().directories);
         network.watch(server::flowChanged);
     }
 
@@ -129,8 +132,7 @@ public final class VirtualPostgres {
             case ServerWork.Rewind(var leader) -> copies.rewind(leader, done);
             case ServerWork.DiscardReplaced() -> copies.discardReplaced(done);
             case ServerWork.DeleteData() -> copies.deleteData(done);
-            // No cluster of this world has backups.
-            case ServerWork.TakeRestored _ -> throw new IllegalStateException("a restore: " + work);
+            case ServerWork.TakeRestored(var restore) -> directories.takeRestored(restore, done);
         }
     }
 
@@ -223,6 +225,20 @@ public final class VirtualPostgres {
     /** The agent's process is gone: its works end where they are, its listeners hear nothing more. PostgreSQL lives. */
     public void agentEnded() {
         agent.ended();
+    }
+
+    public OperationFiles files() {
+        return directories;
+    }
+
+    /** Its agents report the roles and passwords that they have applied. */
+    public void reportContents() {
+        agent.contents.report();
+    }
+
+    /** Somebody other than an agent creates the members' slots on the running server. */
+    public void createSlots(ServerSettings settings) {
+        lifecycle.converge(settings);
     }
 
     // For clients
@@ -341,7 +357,7 @@ public final class VirtualPostgres {
         var data = disk.data();
         return data != null
                 && !data.faults.empty
-                && data.branch.passesThrough(branch, end)
+                && data.branch.inherits(branch, end)
                 && end
                         <= (server.phase() == Server.Phase.RUNNING
                                 ? Math.min(data.written, data.faults.replayEndsAt)
@@ -434,6 +450,13 @@ public final class VirtualPostgres {
     /** Clients and the agent's looks find no free connection; replication has its own. */
     public void exhaustConnections(boolean on) {
         server.exhaust(on);
+    }
+
+    /** {@code pg_ctl start}, with the configuration that it last ran with. */
+    public void startByHand() {
+        if (hasData() && !isRunning()) {
+            server.start(!server.data().standby, server.receiver.upstream().orElse(null));
+        }
     }
 
     /** {@code pg_ctl promote}. */

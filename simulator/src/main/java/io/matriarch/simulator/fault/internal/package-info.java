@@ -1,0 +1,5 @@
+/** Parts of plans that are no public API. Knows nothing of the simulated world. */
+@NullMarked
+package io.matriarch.simulator.fault.internal;
+
+import org.jspecify.annotations.NullMarked;

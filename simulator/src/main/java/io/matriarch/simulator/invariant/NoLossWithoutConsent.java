@@ -1,0 +1,137 @@
+package io.matriarch.simulator.invariant;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.simulator.fault.FaultKind;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.sla.Loss;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Whoever acknowledges a write has every commit that was acknowledged before, by what its disk holds, also across major upgrades. A rollback may
+ * lose the writes since the upgrade, a restore or a forced exit any, and an async failover {@code pg_rpo}. Each decision counts for one primary.
+ */
+final class NoLossWithoutConsent implements Checker {
+    private record Commit(long atNanos, Lsn end, Predicate<InstanceId> readers) {}
+
+    private final Scene scene;
+    private final Disks disks;
+    private final Rpo rpo;
+    private final Verdicts verdicts;
+    private final List<Commit> commits = new ArrayList<>();
+    private final List<Loss> losses = new ArrayList<>();
+    private final Set<InstanceId> unchecked = new TreeSet<>();
+    private long upgradedNanos = Scene.NEVER;
+    private long givenUpFromNanos = Scene.NEVER;
+    private boolean failedOver;
+
+    NoLossWithoutConsent(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
+        this.scene = scene;
+        this.disks = disks;
+        this.rpo = rpo;
+        this.verdicts = verdicts;
+    }
+
+    @Override
+    public boolean hearsWrites() {
+        return true;
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        switch (happening) {
+            case Happening.WriteAcknowledged write -> {
+                if (unchecked.remove(write.by())) {
+                    judge(atNanos, write.by());
+                }
+                commits.add(new Commit(atNanos, write.end(), disks.readers(write.by(), write.timeline(), write.end())));
+            }
+            case Happening.BecameWritable became -> {
+                unchecked.add(became.instance());
+                failedOver |= !scene.isUnderAgent(became.instance());
+            }
+            case Happening.CommandAnswered(var command, var accepted, var _)
+            when accepted && isForced(command) -> givenUpFromNanos = 0;
+            case Happening.EventPersisted persisted -> onEvent(atNanos, persisted.event());
+            default -> {}
+        }
+    }
+
+    private static boolean isForced(ClusterCommand command) {
+        return (command instanceof ClusterCommand.Failover failover && failover.force())
+                || (command instanceof ClusterCommand.Abort abort && abort.force());
+    }
+
+    private void onEvent(long atNanos, ClusterEvent event) {
+        switch (event) {
+            case FailoverStarted started when started.restored().isPresent() -> givenUpFromNanos = 0;
+            case FailoverStarted _ -> failedOver = true;
+            case MajorUpgradeAdvanced next when next.phase() == UpgradePhase.LINKING -> upgradedNanos = atNanos;
+            case MajorUpgradeAdvanced next
+            when next.phase() == UpgradePhase.RESTARTING && isRollingBack() ->
+                givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
+            // The rollback was cancelled.
+            case MajorUpgradeAdvanced next
+            when next.phase() == UpgradePhase.STARTING && givenUpFromNanos == upgradedNanos ->
+                givenUpFromNanos = Scene.NEVER;
+            default -> {}
+        }
+    }
+
+    private boolean isRollingBack() {
+        return scene.journal()
+                .flatMap(ClusterState::majorUpgrade)
+                .filter(upgrade -> upgrade.phase() == UpgradePhase.ROLLING_BACK)
+                .isPresent();
+    }
+
+    private void judge(long atNanos, InstanceId primary) {
+        var lost = commits.stream()
+                .filter(commit -> !commit.readers().test(primary))
+                .toList();
+        var unasked = lost.stream()
+                .filter(commit -> commit.atNanos() < givenUpFromNanos)
+                .toList();
+        if (bytes(unasked) > (failedOver ? rpo.bytes() : 0)) {
+            verdicts.violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    atNanos,
+                    "%s acknowledges writes without %d earlier ones that no operator gave up"
+                            .formatted(primary, unasked.size()));
+        }
+        if (!lost.isEmpty()) {
+            losses.add(new Loss(
+                    FaultKind.COMMAND.word(),
+                    atNanos,
+                    bytes(lost),
+                    lost.size(),
+                    Optional.of(Exemption.OPERATOR_DISCARDED_WRITES.reason())
+                            .filter(_ -> unasked.size() < lost.size())));
+            commits.removeIf(commit -> !commit.readers().test(primary));
+        }
+        givenUpFromNanos = Scene.NEVER;
+        failedOver = false;
+    }
+
+    /** From the last byte of the first. */
+    private static long bytes(List<Commit> lost) {
+        return lost.isEmpty()
+                ? 0
+                : 1 + lost.getLast().end().bytesAheadOf(lost.getFirst().end());
+    }
+
+    List<Loss> losses() {
+        return List.copyOf(losses);
+    }
+}

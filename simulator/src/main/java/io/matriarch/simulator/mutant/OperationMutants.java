@@ -1,0 +1,43 @@
+package io.matriarch.simulator.mutant;
+
+import io.matriarch.simulator.invariant.Invariant;
+import java.util.List;
+
+/** Operations that cannot do without a lost host. */
+final class OperationMutants {
+    private static final int MOST_SEEDS = 10;
+
+    private OperationMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                mutant(
+                        "rollback-waits-for-its-fallback",
+                        "a rollback is not cancelled when its fallback is lost",
+                        "rollback-loses-its-fallback",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        Mutation.alwaysReturn("cluster.UpgradeRollback#cancel", Constants.EMPTY)),
+                mutant(
+                        "rollback-without-an-exit",
+                        "a rollback that has lost the upgraded hosts cannot be forced",
+                        "rollback-loses-the-upgraded-hosts",
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.alwaysReturn("cluster.UpgradeRollback#force", Constants.EMPTY)),
+                mutant(
+                        "adoption-waits-for-its-primary",
+                        "an adoption suspends failover until its lost primary is back",
+                        "adoption-loses-its-primary",
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        Mutation.alwaysReturn("cluster.HandoverRecovery#events", Constants.NO_ONE)),
+                mutant(
+                        "task-without-a-deadline",
+                        "a task waits for a lost host beyond its deadline",
+                        "task-loses-its-host",
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.alwaysReturn("cluster.TaskProgress#expired", Constants.NO_ONE)));
+    }
+
+    private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {
+        return new Mutant(name, Family.PROTOCOL, wrong, List.of(mutation), Exposure.kept(plan), expected, MOST_SEEDS);
+    }
+}

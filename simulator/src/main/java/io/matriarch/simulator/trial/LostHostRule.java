@@ -1,0 +1,110 @@
+package io.matriarch.simulator.trial;
+
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.sla.Outage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** O3: one lost host needs no operator, and costs at most {@link #limit}. Judged by the world, not by what the orchestrator believes. */
+final class LostHostRule implements History.Listener {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private record Hit(long atNanos, Fault fault, String phase) {}
+
+    private final World world;
+    private final List<Hit> hits = new ArrayList<>();
+    private boolean fallbackHasRun;
+    private long helpedNanos = Long.MAX_VALUE;
+
+    LostHostRule(World world) {
+        this.world = world;
+    }
+
+    Duration limit() {
+        return Collections.max(List.of(LIMIT, world.bounds.rto().multipliedBy(2)));
+    }
+
+    @Override
+    public void on(long atNanos, Happening happening) {
+        if (happening instanceof Happening.FaultBegan(var planned, var _)
+                && !(planned.fault() instanceof Fault.Command || planned.fault() instanceof Fault.OrchestratorsBack)) {
+            hits.add(new Hit(atNanos, planned.fault(), Exits.phase(world)));
+        } else if (happening instanceof Happening.BecameWritable became) {
+            fallbackHasRun |= world.state()
+                    .majorUpgrade()
+                    .flatMap(upgrade -> upgrade.plan().fallback())
+                    .equals(Optional.of(became.instance()));
+        }
+    }
+
+    /** From now on an outage ends when an operator acts. */
+    void helped() {
+        helpedNanos = Math.min(helpedNanos, world.time.nowNanos());
+    }
+
+    /** Whether the cluster has to get its writes back by itself: at most one member is gone, and none went after another fault. */
+    boolean applies() {
+        var gone = world.all().stream()
+                .filter(node -> !node.isUp()
+                        || (world.state().lifecycle() == Lifecycle.MANAGED
+                                && world.state().instance(node.instance()).isEmpty()))
+                .count();
+        return gone == 0 || (gone == 1 && hits.size() <= 1);
+    }
+
+    /** Why the design needs an operator all the same. */
+    Optional<Exemption> exemption() {
+        var state = world.state();
+        var isPrimaryLost = state.leader()
+                .filter(leader -> !world.node(leader.instance()).isUp())
+                .isPresent();
+        var holdsNoLease = state.handover()
+                .filter(handover -> !handover.kind().adopts()
+                        || (!state.isQuorum() && world.etcd.recorded().isBefore(state.epoch())))
+                .isPresent();
+        if (isPrimaryLost && holdsNoLease) {
+            return Optional.of(Exemption.PRIMARY_WITHOUT_LEASE);
+        }
+        var copies = world.all().stream()
+                .filter(node -> node.isUp()
+                        && state.instance(node.instance()).isPresent()
+                        && node.postgres()
+                                .files()
+                                .directory()
+                                .map(DataDirectory.Present::system)
+                                .equals(state.system()))
+                .count();
+        // In quorum mode the fallback has acknowledged nothing while the others are stopped.
+        if (isPrimaryLost
+                && copies < (state.isQuorum() ? state.instances().size() - 1 : 1)
+                && (MajorUpgrade.isOffline(state) ? !state.isQuorum() : fallbackHasRun)) {
+            return Optional.of(Exemption.ONLY_COPY_LOST);
+        }
+        var keepsFallback = state.majorUpgrade()
+                .filter(upgrade -> upgrade.phase().mayRollBack()
+                        && upgrade.plan().fallback().filter(upgrade::holds).isPresent())
+                .isPresent();
+        return Optional.of(Exemption.NO_SECOND_COPY).filter(_ -> state.isQuorum() && keepsFallback && copies == 1);
+    }
+
+    /** The phase in which one host was lost, if that was the only fault and no operator ended the outage. */
+    Optional<String> phaseOf(Outage outage) {
+        var end = outage.beganNanos() + outage.total().toNanos();
+        return hits.stream()
+                .filter(hit -> hits.size() == 1 && hit.atNanos() <= end && end < helpedNanos)
+                .filter(hit -> hit.fault() instanceof Fault.HostCrashed
+                        || hit.fault() instanceof Fault.PowerLost
+                        || hit.fault() instanceof Fault.NodeCutOff)
+                .map(Hit::phase)
+                .findFirst();
+    }
+}

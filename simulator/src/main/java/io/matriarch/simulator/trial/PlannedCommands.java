@@ -1,0 +1,103 @@
+package io.matriarch.simulator.trial;
+
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.RestartScope;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.Schedule;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Turns the commands of a plan into those of the product. */
+record PlannedCommands(World world) {
+    private static final int NEXT_VERSION = 17;
+    private static final Duration SCHEDULED_IN = Duration.ofSeconds(5);
+
+    void give(OperatorCommand name, InstanceId primary, InstanceId standby) {
+        if (passesTheApi(name)) {
+            world.orchestrators.execute(command(name, primary, standby), _ -> {});
+        }
+    }
+
+    /** The API surveys the hosts before these reach the cluster, and a plan does not create a second cluster on them. */
+    private boolean passesTheApi(OperatorCommand name) {
+        var isManaged = world.state().lifecycle() == Lifecycle.MANAGED;
+        if (name == OperatorCommand.RELEASE) {
+            return world.all().stream().allMatch(node -> node.handover().canReturnToPatroni());
+        }
+        if (name == OperatorCommand.ADOPT) {
+            return isManaged || (world.patroni.isInCharge() && world.isWhole());
+        }
+        return isManaged || name != OperatorCommand.APPLY;
+    }
+
+    private ClusterCommand command(OperatorCommand name, InstanceId primary, InstanceId standby) {
+        return switch (name) {
+            case APPLY -> otherParameters();
+            case ADD_INSTANCE ->
+                new ClusterCommand.AddInstance(world.spec.instance(standby).orElseThrow());
+            case REMOVE_INSTANCE -> new ClusterCommand.RemoveInstance(standby, false);
+            case REMOVE_INSTANCE_WITH_DATA -> new ClusterCommand.RemoveInstance(standby, true);
+            case REMOVE -> new ClusterCommand.RemoveCluster(false);
+            case REMOVE_WITH_DATA -> new ClusterCommand.RemoveCluster(true);
+            case ADOPT -> new ClusterCommand.Adopt(world.spec, true);
+            case RELEASE -> new ClusterCommand.Release(true);
+            case SWITCHOVER -> new ClusterCommand.Switchover(Optional.empty());
+            case FAILOVER -> new ClusterCommand.Failover(Optional.empty(), false);
+            case PAUSE -> new ClusterCommand.Pause();
+            case HANDS_OFF -> new ClusterCommand.Pause(Optional.of(true));
+            case RESUME -> new ClusterCommand.Resume();
+            case RESTART_PRIMARY -> new ClusterCommand.Restart(primary);
+            case RESTART_STANDBY -> new ClusterCommand.Restart(standby);
+            case REINIT -> new ClusterCommand.Reinit(standby);
+            case ROLLING_RESTART -> new ClusterCommand.Maintain(new Maintenance.RollingRestart(RestartScope.ALL));
+            case ABORT_RESTART -> new ClusterCommand.AbortRestart();
+            case SCHEDULE_SWITCHOVER -> scheduled(new Maintenance.Switchover(Optional.empty(), Optional.empty()));
+            case SCHEDULE_RESTART -> scheduled(new Maintenance.RollingRestart(RestartScope.ALL));
+            case CANCEL_SCHEDULE ->
+                new ClusterCommand.CancelSchedule(world.state().schedules().stream()
+                        .flatMap(List::stream)
+                        .map(Schedule::id)
+                        .findFirst()
+                        .orElse(new OperationId("op-0")));
+            case UNSUPPORTED -> new ClusterCommand.Unsupported("edit-config", "change the inventory instead");
+            case UPGRADE -> upgrade(false, false);
+            case UPGRADE_DRY_RUN -> upgrade(false, true);
+            case UPGRADE_NO_FALLBACK -> upgrade(true, false);
+            case CONFIRM -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
+            case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+            case BACKUP -> new ClusterCommand.Backup(BackupType.FULL);
+            case RESTORE -> new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal()));
+            case ROTATE -> new ClusterCommand.Rotate();
+            case ABORT -> new ClusterCommand.Abort(Optional.empty(), false);
+        };
+    }
+
+    private ClusterCommand otherParameters() {
+        var settings = world.state().settings();
+        var parameters = new TreeMap<>(settings.parameters());
+        parameters.put("shared_buffers", 128 + world.orchestrators.journal().size() + "MB");
+        return new ClusterCommand.Apply(
+                new ClusterSpec(world.spec.name(), settings.withParameters(parameters), world.spec.instances()));
+    }
+
+    private ClusterCommand scheduled(Maintenance what) {
+        return new ClusterCommand.Maintain(
+                what, Optional.of(world.time.instant().plus(SCHEDULED_IN)), false);
+    }
+
+    private static ClusterCommand upgrade(boolean noFallback, boolean dryRun) {
+        return new ClusterCommand.UpgradeMajor(
+                new UpgradeRequest.Start(NEXT_VERSION, Optional.empty(), noFallback, dryRun, false));
+    }
+}

@@ -1,0 +1,104 @@
+package io.matriarch.simulator.world.internal;
+
+import io.matriarch.cluster.HandoverProgress;
+import io.matriarch.cluster.HandoverWork;
+import io.matriarch.handover.HandoverSteps;
+import io.matriarch.lease.EtcdCaller;
+import io.matriarch.lease.LeaseStep;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.world.Network;
+import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.etcd.VirtualEtcd;
+import io.matriarch.simulator.world.node.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * One orchestrator's steps of adoptions and releases: the production's {@link HandoverSteps} over simulated hosts. Those calls block, so a step takes
+ * effect at one instant, and its outcome arrives after the time that its calls would have taken.
+ */
+public final class VirtualHandover implements HandoverWork {
+    private static final Duration LOGIN = Duration.ofMillis(200);
+
+    private final VirtualTime time;
+    private final HandoverScript hosts;
+    private final HandoverSteps steps;
+    private boolean gone;
+
+    public VirtualHandover(
+            Place from,
+            VirtualTime time,
+            Network network,
+            VirtualEtcd etcd,
+            VirtualPatroni patroni,
+            Function<InstanceId, Node> nodes) {
+        this.time = time;
+        hosts = new HandoverScript(from, network, etcd, patroni, nodes);
+        steps = new HandoverSteps(hosts, _ -> new BlockingEtcd(etcd, from), new NoSecrets(), Runnable::run);
+    }
+
+    @Override
+    public void perform(ClusterState state, Consumer<HandoverProgress.Outcome> done) {
+        after(LOGIN, () -> steps.perform(state, outcome -> after(hosts.takeElapsed(), () -> done.accept(outcome))));
+    }
+
+    /** The orchestrator has died. */
+    public void gone() {
+        gone = true;
+    }
+
+    private void after(Duration delay, Runnable then) {
+        time.after(delay, () -> {
+            if (!gone) {
+                then.run();
+            }
+        });
+    }
+
+    private record BlockingEtcd(VirtualEtcd etcd, Place from) implements EtcdCaller {
+        @Override
+        public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
+            switch (step) {
+                case LeaseStep.Done<R>(var result) -> done.accept(result);
+                case LeaseStep.Transact<R>(var transaction, var then) ->
+                    call(then.apply(etcd.transactNow(from, transaction)), patience, done);
+                case LeaseStep.Grant<R> _, LeaseStep.KeepAlive<R> _, LeaseStep.Revoke<R> _ ->
+                    throw new UnsupportedOperationException("a handover holds no lease");
+            }
+        }
+
+        @Override
+        public EtcdCaller.Watch watch(List<String> keys, Runnable changed) {
+            throw new UnsupportedOperationException("a handover watches no key");
+        }
+    }
+
+    /** Simulated servers check no passwords. */
+    private static final class NoSecrets implements SecretStore {
+        @Override
+        public Secret getOrCreate(ClusterName cluster, String name) {
+            return new Secret(name);
+        }
+
+        @Override
+        public Optional<Secret> get(ClusterName cluster, String name) {
+            return Optional.empty();
+        }
+
+        @Override
+        public int put(ClusterName cluster, String name, Secret secret) {
+            return 1;
+        }
+
+        @Override
+        public void forget(ClusterName cluster, long sequence) {}
+    }
+}

@@ -1,0 +1,91 @@
+package io.matriarch.simulator.invariant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.simulator.history.Happening;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+class OperationCheckersTest {
+    private static final InstanceId ONE = InstanceId.parse("pg-sim-1");
+    private static final InstanceId TWO = InstanceId.parse("pg-sim-2");
+    private static final Timeline FIRST = new Timeline(1);
+
+    private final List<Violation> violations = new ArrayList<>();
+    private final Verdicts verdicts = new Verdicts(violations::add);
+    private final Scene scene = new Scene();
+    private final NoLossWithoutConsent commits =
+            new NoLossWithoutConsent(scene, new Unreplicated(), new Rpo(1 << 20), verdicts);
+
+    @Test
+    void withoutAFailoverEvenAsyncModeMayLoseNothing() {
+        leads(ONE);
+        leads(ONE);
+        assertThat(violations).isEmpty();
+        aborts(false);
+        leads(TWO);
+        assertThat(violations).extracting(Violation::invariant).containsExactly(Invariant.LOSS_WITHIN_RPO);
+    }
+
+    @Test
+    void aForcedExitCoversOneChangeOfPrimary() {
+        leads(ONE);
+        aborts(true);
+        leads(TWO);
+        assertThat(violations).isEmpty();
+        assertThat(commits.losses()).hasSize(1);
+        leads(ONE);
+        assertThat(violations).hasSize(1);
+    }
+
+    @Test
+    void aSecondWritableServerIsAViolation() {
+        var checker = new OnePrimaryAtATime(
+                scene, new Revocations(scene, new Vouches(scene, Duration.ofSeconds(10))), verdicts);
+        scene.on(1, writable(ONE));
+        checker.on(2, writable(TWO));
+        assertThat(violations)
+                .extracting(Violation::what)
+                .containsExactly("pg-sim-2 becomes writable while pg-sim-1 is");
+    }
+
+    private void leads(InstanceId id) {
+        commits.on(1, writable(id));
+        commits.on(1, new Happening.WriteAcknowledged(1, id, FIRST, new Lsn(100), 0));
+    }
+
+    private void aborts(boolean force) {
+        commits.on(
+                1, new Happening.CommandAnswered(new ClusterCommand.Abort(Optional.empty(), force), true, "accepted"));
+    }
+
+    private static Happening writable(InstanceId id) {
+        return new Happening.BecameWritable(id, FIRST, FIRST, Lsn.ZERO);
+    }
+
+    /** Only its writer has a commit. */
+    private record Unreplicated() implements Disks {
+        @Override
+        public Disks.Share share(InstanceId instance, InstanceId writer, Timeline timeline, Lsn end) {
+            return instance.equals(writer) ? Disks.Share.ALL : Disks.Share.LESS;
+        }
+
+        @Override
+        public Lsn end(InstanceId instance) {
+            return Lsn.ZERO;
+        }
+
+        @Override
+        public Predicate<InstanceId> readers(InstanceId writer, Timeline timeline, Lsn end) {
+            return writer::equals;
+        }
+    }
+}
