@@ -5,12 +5,12 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
-import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.failover.FailoverDecision;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.StandbySet;
-import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.OperationId;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -33,10 +33,18 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
                 .filter(leader -> context.seen()
                         .node(leader.instance())
                         .word()
-                        .filter(AgentReport::commitsWait)
+                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context, leader))
                         .isPresent())
                 .map(leader -> new CommitWait(context, leader))
                 .stream();
+    }
+
+    /** Until a standby has caught up once, the agent's heartbeat writes wait for none, and so do not show that commits do. */
+    private static boolean awaitsFirstStandby(DecisionContext context, Leadership leader) {
+        return context.seen()
+                .standbysOf(leader.epoch())
+                .filter(stored -> stored.record().former().contains(StandbySet.NONE))
+                .isPresent();
     }
 
     @Override
@@ -82,13 +90,10 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
 
     @Override
     public Optional<Ending> force() {
-        return Optional.of(Ending.atOnce(
-                        "no commit" + LostHosts.ONE_COPY,
-                        new StandbySetChosen(
-                                leader.epoch(),
-                                StandbySet.NONE,
-                                "an operator lets the primary go on without a synchronous standby",
-                                context.now())))
+        // Within its epoch an agent never gives up its last synchronous standby.
+        var started = new FailoverDecision(context.state(), context.seen(), context.now())
+                .withoutStandbys(context.ids().next(), leader);
+        return Optional.of(Ending.through(started.operation(), List.of(started), "no commit" + LostHosts.ONE_COPY))
                 .filter(_ -> context.state().handsOff().isEmpty());
     }
 }

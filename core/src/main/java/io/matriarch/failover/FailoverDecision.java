@@ -96,6 +96,18 @@ public final class FailoverDecision {
                 .losing(new PossibleLoss(best.lagBytes().orElse(0L), Optional.empty()));
     }
 
+    /** Quorum mode: an operator accepts that the leader continues in a new epoch, in which its commits wait for no standby. */
+    public FailoverStarted withoutStandbys(OperationId operation, Leadership leader) {
+        var choice = new Assessment.Promote(
+                leader.instance(),
+                "an operator lets the primary go on without a synchronous standby",
+                List.of(new Evidence.OrderedByOperator(true, now)),
+                List.of(),
+                Optional.of(StandbySet.NONE),
+                Optional.empty());
+        return started(newEpoch(operation), choice, Optional.empty()).losing(new PossibleLoss(0, Optional.of(0L)));
+    }
+
     /** An operator accepts that the leader continues with its WAL up to {@code readable}. */
     public FailoverStarted forcedOnDamagedLeader(
             OperationId operation, Leadership leader, Lsn readable, List<Evidence> evidence) {
