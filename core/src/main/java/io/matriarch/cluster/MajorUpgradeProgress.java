@@ -230,6 +230,14 @@ final class MajorUpgradeProgress {
         if (isRunning) {
             return List.of();
         }
+        var wasInterrupted = state.instances().values().stream()
+                .flatMap(member -> member.task().stream())
+                .anyMatch(task -> task.kind().isBackup());
+        var again = wasInterrupted ? fullBackup(state, ids, now) : Optional.<ClusterEvent>empty();
+        if (again.isPresent()) {
+            // No backup of the old version can be restored with the new one's WAL.
+            return List.of(again.get());
+        }
         var summary = "%s is upgraded to PostgreSQL %s%s"
                 .formatted(
                         state.name(),
@@ -279,8 +287,10 @@ final class MajorUpgradeProgress {
     /** An instance that was left behind gets its next step, or is released, before the phase goes on. */
     private List<ClusterEvent> orRejoin(Supplier<List<ClusterEvent>> otherwise) {
         return upgrade.held().stream()
-                .flatMap(
-                        id -> Optional.ofNullable(upgrade.results().get(id)).flatMap(last -> rejoin(id, last)).stream())
+                .flatMap(id -> Optional.ofNullable(upgrade.results().get(id))
+                        .flatMap(last -> rejoin(id, last))
+                        .or(() -> withoutArchive(id))
+                        .stream())
                 .findFirst()
                 .map(List::of)
                 .orElseGet(otherwise);
@@ -311,6 +321,17 @@ final class MajorUpgradeProgress {
             move.order(List.of(id), UpgradeStep.CLEAN);
         }
         return Optional.of(move.at(now, id + " rejoins"));
+    }
+
+    /** Only the host that ran pg_upgrade has the new files, and commits may be waiting for the member that asks for them. */
+    private Optional<ClusterEvent> withoutArchive(InstanceId id) {
+        return upgrade.orders().get(id) == UpgradeStep.LINK && context().isLost(plan.primary())
+                ? replacing(
+                        id,
+                        UpgradeStep.DISCARD,
+                        "%s will be cloned instead: %s has the new files, and is unreachable"
+                                .formatted(id, plan.primary()))
+                : Optional.empty();
     }
 
     /** A member gives up its data directory only while there is a primary to clone. */
