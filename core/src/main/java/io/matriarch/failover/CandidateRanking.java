@@ -78,6 +78,7 @@ public record CandidateRanking(
     static Lsn lastKnownEnd(ClusterState state, Observations seen) {
         var trust = new WalTrust(state, seen);
         return state.instances().keySet().stream()
+                .filter(id -> !seen.node(id).isOfAnotherSystem(state))
                 .flatMap(id -> trust.lost(id).map(WalPosition::lsn).or(seen.node(id)::position).stream())
                 .reduce(leadersEnd(state, seen), Lsn::max);
     }

@@ -75,7 +75,7 @@ public final class LossBound {
         }
         var has = seen.node(candidate).readable().orElse(Lsn.ZERO);
         var best = state.instances().keySet().stream()
-                .filter(id -> !id.equals(leader.instance()))
+                .filter(id -> !id.equals(leader.instance()) && !seen.node(id).isOfAnotherSystem(state))
                 .flatMap(id -> seen.node(id).lastEnd().stream())
                 .reduce(has, Lsn::max);
         var unreported = best.bytesAheadOf(has) + state.settings().rpoBytes();

@@ -5,6 +5,7 @@ import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
@@ -316,5 +317,11 @@ public record NodeView(
     /** Whether it reported after {@code moment}. */
     public boolean reportedAfter(Instant moment) {
         return reportedAt.filter(at -> at.isAfter(moment)).isPresent();
+    }
+
+    /** Whether it last reported data whose WAL positions say nothing about the cluster's, as after an upgrade or its rollback. */
+    boolean isOfAnotherSystem(ClusterState state) {
+        var system = postgres().flatMap(PostgresReport::system);
+        return system.isPresent() && state.system().isPresent() && !system.equals(state.system());
     }
 }

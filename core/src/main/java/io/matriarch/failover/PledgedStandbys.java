@@ -236,6 +236,10 @@ public final class PledgedStandbys {
         if (instance.flatMap(InstanceState::task).isPresent()) {
             return Optional.of("has a task in progress");
         }
+        // The recorded inputs of a decision have no upgrade, so its fallback is known by its data.
+        if (seen.node(id).isOfAnotherSystem(state)) {
+            return Optional.of("has the data of another major version or cluster");
+        }
         if (state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isPresent()) {
             return Optional.of("is kept stopped by a major upgrade");
         }
