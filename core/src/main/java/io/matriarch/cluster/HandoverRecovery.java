@@ -112,6 +112,13 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
         var leader = context.state().leader().orElseThrow();
         var seen = context.seen();
         var condition = LeaderCondition.of(context.state(), leader, seen, context.timings(), context.now());
+        if (seen.node(primary()).contact() instanceof Contact.Detached gone
+                && !(condition instanceof LeaderCondition.Unreachable)) {
+            // An orchestrator that has just started would still give the primary time.
+            condition = new LeaderCondition.Unreachable(
+                    Duration.between(seen.node(primary()).reportedAt().orElse(gone.since()), context.now()),
+                    gone.hostAnswers());
+        }
         var lastWellAt = seen.node(primary())
                 .lastWellAt()
                 .filter(leader.since()::isBefore)
@@ -128,7 +135,8 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
     Optional<Ending> withoutPrimary() {
         if (handover.kind().adopts()) {
             return isPrimaryLost()
-                    ? LostHosts.forcedFailover(context)
+                    ? LostHosts.forcedFailover(new DecisionContext(
+                                    context.state().evolve(suspected()), context.seen(), context.now(), context.ids()))
                             .map(failover -> failover.after(resuming(primary() + " is unreachable")))
                     : Optional.empty();
         }
