@@ -13,6 +13,7 @@ import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -106,8 +107,20 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
         }
         return abandoned(Ending.BY_OPERATOR)
                 .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
-                .map(event ->
-                        Ending.atOnce("this attempt; there may be no writes until a primary is chosen again", event));
+                .map(event -> withoutPrimary(event)
+                        .orElseGet(() -> Ending.atOnce(
+                                "this attempt; there may be no writes until a primary is chosen again", event)));
+    }
+
+    /** If a standby answers and cannot detach, one attempt follows the other at once, and the exit of the pending failover is never offered. */
+    private Optional<Ending> withoutPrimary(ClusterEvent abandoned) {
+        var after =
+                new DecisionContext(context.state().evolve(abandoned), context.seen(), context.now(), context.ids());
+        return PendingFailover.in(after)
+                .filter(_ -> change instanceof LeadershipChange.Revocation)
+                .findFirst()
+                .flatMap(PendingFailover::force)
+                .map(ending -> ending.after(List.of(abandoned)));
     }
 
     /** The event that ends it early; a bootstrap has none. */
