@@ -1,0 +1,129 @@
+package io.matriarch.simulator.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.corpus.Corpus;
+import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.Moment;
+import io.matriarch.simulator.fault.PlanFile;
+import io.matriarch.simulator.fault.PlanReading;
+import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.fault.StoredPlan;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.sla.Outage;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class OperationsTest {
+    private static final Profile PROFILE = Profile.named("operations");
+    private static final TrialSettings SETTINGS =
+            TrialSettings.defaults(Calibration.shipped()).of(PROFILE);
+    private static final int SEEDS_OF_THE_GATE = 210;
+
+    /** Runs only the seeds that plan a command which no trial has given yet. */
+    @Test
+    void theSeedsOfTheGateGiveEveryCommand() {
+        var planned = EnumSet.noneOf(OperatorCommand.class);
+        var given = new HashSet<Class<?>>();
+        var all = List.of(ClusterCommand.class.getPermittedSubclasses());
+        try (var trial = new Trial(AkkaRuntime.create())) {
+            for (var seed = 1; seed <= SEEDS_OF_THE_GATE && !given.containsAll(all); seed++) {
+                var plan = SETTINGS.draw(PROFILE, seed);
+                if (!planned.containsAll(plan.commands())) {
+                    trial.run(SETTINGS, plan, seed, History.Precision.MOMENTS, (_, happening) -> {
+                        if (happening instanceof Happening.CommandGiven(var command)) {
+                            given.add(command.getClass());
+                        } else if (happening instanceof Happening.FaultBegan began
+                                && began.fault().fault() instanceof Fault.Command(var name)) {
+                            planned.add(name);
+                        }
+                    });
+                }
+            }
+        }
+        assertThat(given).containsExactlyInAnyOrderElementsOf(all);
+    }
+
+    @Test
+    void everyPhaseOfAnUpgradeAndAHandoverIsATrigger() {
+        assertThat(Stream.of(Moment.values()).map(Moment::name))
+                .containsAll(Stream.of(UpgradePhase.values())
+                        .map(phase -> "UPGRADE_" + phase.name())
+                        .toList())
+                .containsAll(Stream.of(HandoverStep.values())
+                        .map(step -> "HANDOVER_" + step.name())
+                        .toList());
+    }
+
+    @Test
+    void aDrawnPlanCanBeStoredAndReadAgain() {
+        for (var seed = 1; seed <= SEEDS_OF_THE_GATE; seed++) {
+            var stored = StoredPlan.of(seed, SETTINGS.draw(PROFILE, seed));
+            assertThat(PlanFile.read("plan.json", PlanFile.write(stored))).isEqualTo(new PlanReading.Read(stored));
+        }
+    }
+
+    @Test
+    void anOutageAfterOneLostHostNamesItsPhase() {
+        var stored = Corpus.named("rollback-loses-its-fallback").orElseThrow();
+        try (var trial = new Trial(AkkaRuntime.create())) {
+            var result = trial.run(SETTINGS.of(stored), stored.plan(), 1, History.Precision.MOMENTS);
+            assertThat(result.violations()).isEmpty();
+            assertThat(result.losses()).isEmpty();
+            assertThat(result.outages())
+                    .extracting(Outage::excluded)
+                    .contains(Optional.of("one host lost in upgrade/rolling-back"));
+        }
+    }
+
+    @Test
+    void aPositionOfTheOtherVersionPreventsNoFailover() {
+        assertThat(eventsOf("failover-after-a-rollback-without-one-host"))
+                .filteredOn(FailoverStarted.class::isInstance)
+                .singleElement()
+                .satisfies(event -> assertThat(((FailoverStarted) event).evidence())
+                        .noneMatch(Evidence.OrderedByOperator.class::isInstance));
+    }
+
+    @Test
+    void theBackupOfAnUpgradeIsTakenAgainAfterAFailover() {
+        assertThat(eventsOf("confirmed-without-the-upgraded-primary"))
+                .filteredOn(event ->
+                        event instanceof InstanceTaskStarted task && task.kind().isBackup())
+                .hasSize(2);
+    }
+
+    private static List<ClusterEvent> eventsOf(String regression) {
+        var stored = Corpus.named(regression).orElseThrow();
+        var events = new ArrayList<ClusterEvent>();
+        try (var trial = new Trial(AkkaRuntime.create())) {
+            trial.run(
+                    TrialSettings.defaults(Calibration.shipped()).of(stored),
+                    stored.plan(),
+                    stored.seed().orElse(1),
+                    History.Precision.MOMENTS,
+                    (_, happening) -> {
+                        if (happening instanceof Happening.EventPersisted persisted) {
+                            events.add(persisted.event());
+                        }
+                    });
+        }
+        return events;
+    }
+}
