@@ -275,13 +275,21 @@ final class MajorUpgradeProgress {
         var isBack = plan.fallback()
                 .flatMap(state::instance)
                 .map(fallback -> fallback.membership() == Membership.JOINED
-                        || (context().isLost(fallback.id()) && context().primaryServes()))
+                        || (cannotRejoin(fallback.id()) && context().primaryServes()))
                 .orElse(true);
         return isBack
                 ? close(
                         true,
                         "the upgrade to PostgreSQL %s is confirmed".formatted(plan.to()) + inventoryAdvice(plan.to()))
                 : List.of();
+    }
+
+    /** Such a member is left to the cleanup, which has an exit for it. */
+    private boolean cannotRejoin(InstanceId id) {
+        return context().isLost(id)
+                || upgrade.result(id, UpgradeStep.DISCARD)
+                        .flatMap(StepResult::failure)
+                        .isPresent();
     }
 
     /** An instance that was left behind gets its next step, or is released, before the phase goes on. */
