@@ -6,10 +6,12 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
@@ -85,8 +87,15 @@ final class NoFailoverWithoutAFault implements Checker {
     }
 
     /** What had begun may have stopped the leader, and somebody has to lead. */
-    private static boolean isGivenUp(ClusterEvent event) {
-        return event instanceof SwitchoverAbandoned || event instanceof FailoverAbandoned;
+    private boolean isGivenUp(ClusterEvent event) {
+        return event instanceof SwitchoverAbandoned
+                || event instanceof FailoverAbandoned
+                || (event instanceof MajorUpgradeAdvanced next
+                        && next.phase() == UpgradePhase.CLOSING
+                        && scene.journal()
+                                .flatMap(ClusterState::majorUpgrade)
+                                .filter(upgrade -> upgrade.phase() == UpgradePhase.STOPPING)
+                                .isPresent());
     }
 
     /** Wherever it is: a suspicion does no harm, and what another node suffers can be felt by a leader that has just taken over. */

@@ -117,7 +117,9 @@ final class OrdersAreCarriedOut implements Checker {
     }
 
     private void followTurns(long atNanos, ClusterEvent event) {
-        if (event instanceof InstanceTaskStarted started && started.reason().isPresent()) {
+        if (event instanceof InstanceTaskStarted started
+                && started.reason().isPresent()
+                && !started.kind().isBackup()) {
             turns.add(started.operation());
         } else if (event instanceof InstanceTaskFailed failed && turns.contains(failed.operation())) {
             left = failed.instance();

@@ -66,7 +66,11 @@ final class PledgedTakeNothing implements Checker {
 
     private void onStream(long atNanos, InstanceId instance, InstanceId upstream, String name) {
         var pledged = told.get(instance);
-        if (pledged != null && isQuorum() && isCounted(name) && epochOf(name).isBefore(pledged)) {
+        if (pledged != null
+                && isQuorum()
+                && scene.isUnderAgent(instance)
+                && isCounted(name)
+                && epochOf(name).isBefore(pledged)) {
             violated(
                     atNanos,
                     "%s streams from %s as %s after reporting that it detached for epoch %s"

@@ -38,6 +38,21 @@ record PlannedCommands(World world) {
         if (name == OperatorCommand.ADOPT) {
             return isManaged || (world.patroni.isInCharge() && world.isWhole());
         }
+        if (name == OperatorCommand.ADD_INSTANCE || name == OperatorCommand.APPLY) {
+            // An agent rightly refuses a removed member's data of another major version.
+            var state = world.state();
+            if (world.all().stream()
+                    .anyMatch(node -> state.instance(node.instance()).isEmpty()
+                            && node.postgres()
+                                    .files()
+                                    .directory()
+                                    .filter(data -> state.system()
+                                            .filter(system -> !system.equals(data.system()))
+                                            .isPresent())
+                                    .isPresent())) {
+                return false;
+            }
+        }
         return isManaged || name != OperatorCommand.APPLY;
     }
 
