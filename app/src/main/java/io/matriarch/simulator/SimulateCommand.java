@@ -114,7 +114,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                             + " with pg_rpo 0); unusual or quorum-unusual (rare faults that no other profile uses); busy or"
                             + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen);"
                             + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide);"
-                            + " storage or async-storage (disks damage or lose WAL); a fault"
+                            + " storage or async-storage (disks damage or lose WAL); operations or async-operations"
+                            + " (a fault at a phase of an operation); a fault"
                             + " area such as network; or a single fault such as host-crashed.")
     private @Nullable String profile;
 

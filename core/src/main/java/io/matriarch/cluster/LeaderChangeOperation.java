@@ -118,6 +118,11 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 new DecisionContext(context.state().evolve(abandoned), context.seen(), context.now(), context.ids());
         return PendingFailover.in(after)
                 .filter(_ -> change instanceof LeadershipChange.Revocation)
+                // A first attempt that is only slow would lose nothing.
+                .filter(pending -> !change.lastStepAt()
+                        .isBefore(pending.suspicion()
+                                .since()
+                                .plus(context.timings().promotion())))
                 .findFirst()
                 .flatMap(PendingFailover::force)
                 .map(ending -> ending.after(List.of(abandoned)));

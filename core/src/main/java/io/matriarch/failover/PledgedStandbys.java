@@ -329,6 +329,7 @@ public final class PledgedStandbys {
         var there = others.stream()
                 .filter(pledged::containsKey)
                 .filter(id -> trust.divergence(id).isEmpty())
+                .filter(id -> !seen.node(id).isOfAnotherSystem(state))
                 .toList();
         return there.isEmpty()
                 ? zones.restrict(next, StandbySet.of(others))

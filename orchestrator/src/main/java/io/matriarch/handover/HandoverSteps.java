@@ -83,13 +83,29 @@ public final class HandoverSteps implements HandoverWork {
             return new Outcome.Failed(why);
         }
         // Once Patroni may have been resumed, another server may be the primary.
-        var answering = hosts.succeeding(
-                members(state), handover.step() == HandoverStep.RESUME_PATRONI ? "probe" : "start-if-stopped");
+        if (handover.step() != HandoverStep.RESUME_PATRONI) {
+            startCrashedServers(state);
+        }
+        var answering = hosts.succeeding(members(state), "probe");
         var lost = members(state).stream()
                 .filter(host -> !answering.contains(host))
                 .map(NodeProfile::instance)
                 .toList();
         return lost.isEmpty() ? new Outcome.Failed(why) : new Outcome.Lost(lost, why);
+    }
+
+    /** An operator may have promoted a standby by hand, so the primary starts only if every other member is seen to be a standby. */
+    private void startCrashedServers(ClusterState state) {
+        var others = Hosts.of(state).stream()
+                .filter(host -> !state.isLedBy(host.instance()))
+                .toList();
+        var standbys = hosts.succeeding(others, "is-standby");
+        hosts.succeeding(
+                members(state).stream()
+                        .filter(host ->
+                                state.isLedBy(host.instance()) ? standbys.containsAll(others) : standbys.contains(host))
+                        .toList(),
+                "start-if-stopped");
     }
 
     private Outcome step(ClusterState state) {
@@ -185,12 +201,19 @@ public final class HandoverSteps implements HandoverWork {
         var mayGoBack = handover.followsSuspension()
                 && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
         hosts.each(standbys(state), host -> hosts.run(host, "stop-agent"));
-        if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty()) {
+        if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
         }
+        // Tells another orchestrator that repeats this step that the primary may have no agent.
+        hosts.each(standbys(state), host -> hosts.run(host, "make-release-final"));
         releasePrimary(state, handover.kind());
         return new Outcome.Done();
+    }
+
+    private boolean isReversible(List<NodeProfile> standbys) {
+        return !standbys.isEmpty()
+                && hosts.succeeding(standbys, "is-release-reversible").containsAll(standbys);
     }
 
     private void releasePrimary(ClusterState state, HandoverKind kind) {

@@ -253,7 +253,7 @@ drop_former_slots_late() {
 # The watchdog process would kill a primary whose agent has gone, so it goes right after the agent.
 stop_agent() {
     [ -d "$home" ] || return 0
-    : >"$home/released" && rm -f "$agent/service.sh" "$adopted/takeover.json" && sync "$home" || exit 1
+    : >>"$home/released" && rm -f "$agent/service.sh" "$adopted/takeover.json" && sync "$home" || exit 1
     kill_agents || fail "the agent cannot be killed"
     kill_deadmen
     rm -f "$agent/config.json" "$agent/state.json" "$agent/agent.sock" "$agent/socket-path" "$agent/agent.pid"
@@ -262,8 +262,8 @@ stop_agent() {
 # During a release neither an agent nor a paused Patroni starts a server that has crashed.
 start_if_stopped() {
     if [ -e "$home/released" ] && ! (find_server) 2>/dev/null; then
-        program=$(sed 's/ ".*//' "$data/postmaster.opts") &&
-            "$(dirname "$program")/pg_ctl" start -s -t 200 -D "$data" -l "$home/postgres.log" </dev/null
+        program=$(sed 's/ ".*//' "$data/postmaster.opts") && options=$(sed 's/^[^"]*//' "$data/postmaster.opts") &&
+            "$(dirname "$program")/pg_ctl" start -s -t 200 -D "$data" -o "$options" -l "$home/postgres.log" </dev/null
     fi
     find_server
 }
@@ -361,6 +361,9 @@ case $action in
     undo-prepare) undo_prepare ;;
     probe) find_server ;;
     start-if-stopped) start_if_stopped ;;
+    is-standby) [ -e "$data/standby.signal" ] || fail "$data has no standby.signal" ;;
+    make-release-final) echo final >"$home/released" && sync "$home/released" ;;
+    is-release-reversible) [ ! -s "$home/released" ] || fail "the primary's agent may have been stopped" ;;
     allow-agent) rm -f "$home/released" ;;
     drop-former-slots-late) drop_former_slots_late ;;
     drop-former-slots) log_in && drop_slots "$(cat "$adopted/slots")" ;;

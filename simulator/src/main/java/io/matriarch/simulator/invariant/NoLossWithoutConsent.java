@@ -1,10 +1,11 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.upgrade.UpgradePhase;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
 
 /**
  * Whoever acknowledges a write has every commit that was acknowledged before, by what its disk holds, also across major upgrades. A rollback may
- * lose the writes since the upgrade, a restore or a forced exit any, and an async failover {@code pg_rpo}. Each decision counts for one primary.
+ * lose the writes since the upgrade, a restore or a forced promotion any, and an async failover {@code pg_rpo}. Each decision counts for one primary.
  */
 final class NoLossWithoutConsent implements Checker {
     private record Commit(long atNanos, Lsn end, Predicate<InstanceId> readers) {}
@@ -61,21 +62,29 @@ final class NoLossWithoutConsent implements Checker {
                 unchecked.add(became.instance());
                 failedOver |= !scene.isUnderAgent(became.instance());
             }
-            case Happening.CommandAnswered(var command, var accepted, var _)
-            when accepted && isForced(command) -> givenUpFromNanos = 0;
             case Happening.EventPersisted persisted -> onEvent(atNanos, persisted.event());
             default -> {}
         }
     }
 
-    private static boolean isForced(ClusterCommand command) {
-        return (command instanceof ClusterCommand.Failover failover && failover.force())
-                || (command instanceof ClusterCommand.Abort abort && abort.force());
+    /** A primary that is forced to go on without its standbys has no reason to lose anything. */
+    private boolean isForced(FailoverStarted started) {
+        return !leads(started.to())
+                && started.evidence().stream()
+                        .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator(var forced, var _) && forced);
+    }
+
+    private boolean leads(InstanceId id) {
+        return scene.journal().filter(state -> state.isLedBy(id)).isPresent();
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
         switch (event) {
-            case FailoverStarted started when started.restored().isPresent() -> givenUpFromNanos = 0;
+            case FailoverStarted started
+            when started.restored().isPresent() || isForced(started) -> givenUpFromNanos = 0;
+            // A release leaves out its primary.
+            case HandoverProgressed next
+            when next.instance().filter(this::leads).isPresent() -> givenUpFromNanos = 0;
             case FailoverStarted _ -> failedOver = true;
             case MajorUpgradeAdvanced next when next.phase() == UpgradePhase.LINKING -> upgradedNanos = atNanos;
             case MajorUpgradeAdvanced next

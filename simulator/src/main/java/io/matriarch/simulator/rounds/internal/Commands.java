@@ -101,11 +101,16 @@ final class Commands {
         if (bed.control.send("POST", "/abort", Map.of("operation", id)).isAccepted()) {
             return "abort";
         }
+        var announcesLoss = bed.control.operations().stream()
+                .filter(running -> running.id().equals(id))
+                .flatMap(running -> running.exits().stream())
+                .anyMatch(
+                        exit -> exit.command().contains("abort") && exit.loses().contains("writes since the upgrade"));
         var forced = bed.control.send("POST", "/abort", Map.of("operation", id, "force", true));
         if (forced.status() != 409) {
             forced.orThrow();
         }
-        acceptedRollback |= forced.isAccepted();
+        acceptedRollback |= announcesLoss && forced.isAccepted();
         return forced.isAccepted() ? "abort --force" : "abort, refused: " + forced.reason();
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.simulator.rounds.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -14,9 +15,14 @@ final class DataChecks {
     private DataChecks() {}
 
     static List<Violation> ofWrites(List<Ledger.Write> acknowledged, Set<Long> present, Discard discard) {
+        // A server that acknowledges beside its successor is a second primary, which no operator asked for.
+        var replaced = firstOfSuccessor(acknowledged, discard);
         var lost = acknowledged.stream()
                 .filter(write -> !present.contains(write.id()))
-                .filter(discard.allowed().negate());
+                .filter(discard.allowed()
+                        .negate()
+                        .or(write ->
+                                replaced.filter(first -> follows(write, first)).isPresent()));
         var kept = acknowledged.stream()
                 .filter(write -> present.contains(write.id()))
                 .filter(discard.required());
@@ -54,5 +60,19 @@ final class DataChecks {
             }
         }
         return found;
+    }
+
+    private static Optional<Ledger.Write> firstOfSuccessor(List<Ledger.Write> acknowledged, Discard discard) {
+        return acknowledged.stream()
+                .filter(discard.required())
+                .findFirst()
+                .flatMap(discarded -> acknowledged.stream()
+                        .filter(discard.allowed().negate())
+                        .filter(write -> follows(write, discarded))
+                        .findFirst());
+    }
+
+    private static boolean follows(Ledger.Write later, Ledger.Write earlier) {
+        return later.sentNanos() - earlier.acknowledgedNanos() > 0;
     }
 }

@@ -25,7 +25,7 @@ record Snapshot(ClusterBody cluster, List<Running> operations) {
         }
     }
 
-    record Exit(String command) {}
+    record Exit(String command, String loses) {}
 
     boolean hasUnconfirmedUpgrade() {
         return operations.stream().anyMatch(Running::isUnconfirmedUpgrade);

@@ -7,6 +7,7 @@ import java.util.Optional;
 public final class HandoverFiles {
     Optional<TakeoverPlan> takeover = Optional.empty();
     boolean released;
+    boolean releaseIsFinal;
     boolean patroniSaved;
     boolean patroniEnabled;
     /** As this member last read it from etcd. */

@@ -59,6 +59,7 @@ final class HandoverScript implements HandoverHosts {
                 files.takenOver();
                 files.released = true;
                 files.patroniSaved = files.patroniEnabled;
+                files.releaseIsFinal = false;
             }
             case "prepare" -> {
                 requireServer(node);
@@ -77,6 +78,17 @@ final class HandoverScript implements HandoverHosts {
                 node.uninstallAgent();
             }
             case "restore" -> {}
+            case "is-standby" ->
+                require(
+                        node.postgres()
+                                .files()
+                                .directory()
+                                .filter(data -> data.standby())
+                                .isPresent(),
+                        node,
+                        "no standby.signal");
+            case "make-release-final" -> files.releaseIsFinal = true;
+            case "is-release-reversible" -> require(!files.releaseIsFinal, node, "the release is final");
             case "allow-agent" -> files.released = false;
             case "start-if-stopped" -> {
                 if (files.released) {

@@ -3,6 +3,7 @@ package io.matriarch.simulator.rounds.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.Programs;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -43,6 +44,13 @@ final class DataChecksTest {
                 new Ledger.Write(1, 14, 1, 0, 1), new Ledger.Write(2, 15, 1, 2, 3), new Ledger.Write(3, 14, 2, 4, 5));
         assertThat(check(writes, Discard.byRollback(15), 1L, 3L)).isEmpty();
         assertThat(check(writes, Discard.byRollback(15))).startsWith("2 missing, ids 1 to 3");
+    }
+
+    @Test
+    void aWriteThatTheReplacedPrimaryAcknowledgesBesideItsSuccessorIsLost() {
+        var writes = new ArrayList<>(RESTORED);
+        writes.add(new Ledger.Write(5, 14, 1, 80, 90));
+        assertThat(check(writes, RESTORE, 1L, 4L)).startsWith("1 missing, ids 5");
     }
 
     @Test
