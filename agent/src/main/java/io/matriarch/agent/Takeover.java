@@ -90,12 +90,14 @@ final class Takeover {
      * one: it kills a primary, and waits for the orchestrator.
      */
     private Closeable runLate(TakeoverPlan plan, AdoptedServer server) throws IOException {
+        // An earlier release may have prepared the adoption, and its script has fewer actions.
+        var script = Files.readString(script());
         if (plan.stopsPatroni()) {
-            runScript("find-patroni", () -> {});
+            runScript(script.contains("find-patroni") ? "find-patroni" : "check-patroni", () -> {});
             runScript("stop-patroni", () -> {});
         }
         server.takeFiles();
-        if (!config.keepsHandsOff()) {
+        if (!config.keepsHandsOff() && script.contains("drop-former-slots-late")) {
             runScript("drop-former-slots-late", () -> {});
         }
         LOG.info("took over {} without an assignment", home.data());
@@ -168,7 +170,7 @@ final class Takeover {
     }
 
     private void runScript(String action, Runnable meanwhile) throws IOException {
-        var script = home.directory().resolve("adopted/takeover.sh");
+        var script = script();
         var output = script.resolveSibling("takeover.log");
         var process = new ProcessBuilder("sh", script.toString(), action)
                 .redirectInput(new File("/dev/null"))
@@ -186,5 +188,9 @@ final class Takeover {
         if (process.exitValue() != 0) {
             throw new IOException(Files.readString(output).strip());
         }
+    }
+
+    private Path script() {
+        return home.directory().resolve("adopted/takeover.sh");
     }
 }

@@ -103,6 +103,15 @@ record HandoverOperation(DecisionContext context, Handover handover) implements 
         return recovery().withoutPrimary().or(this::forget);
     }
 
+    /** An operator may know of a lost primary first, and then asks for a promotion. A release would prevent that. */
+    @Override
+    public Optional<Ending> endedBy(ClusterCommand.Abort command) {
+        var wouldRelease = handover.kind().adopts()
+                && stage() == Admission.Stage.HANDOVER
+                && !HandoverProgress.UNDOABLE.contains(handover.step());
+        return command.force() && wouldRelease ? force() : Operation.super.endedBy(command);
+    }
+
     @Override
     public List<Exit> otherExits() {
         return resume().filter(_ -> handover.kind().adopts() && stage() == Admission.Stage.HANDOVER).stream()

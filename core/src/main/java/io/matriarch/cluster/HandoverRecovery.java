@@ -63,24 +63,27 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
     }
 
     /**
-     * A primary under a paused Patroni, or under no tool, does not stop when it is cut off. So it is fenced only by its agent's lease, or
-     * by detaching every standby that could acknowledge its commits.
+     * A primary under a paused Patroni, or under no tool, does not stop when it is cut off. Patroni may also have let it commit without its synchronous standbys. So nothing fences it before its agent has a lease.
      */
     private List<ClusterEvent> whenPrimaryIsLost() {
         var state = context.state();
         var seen = context.seen();
         var why = primary() + " is unreachable";
         var standbys = state.standbys().standbys();
+        // A takeover that never hears that it has the lease ends without an agent.
+        var agentHasRun = handover.step() != HandoverStep.START_PRIMARY_AGENT
+                || seen.node(primary()).reportedAfter(handover.startedAt());
+        if (!agentHasRun || !seen.recordedEpoch().equals(state.epoch())) {
+            return List.of();
+        }
         var policyCanFence = standbys.isEmpty()
-                ? seen.recordedEpoch().equals(state.epoch())
-                : seen.standbysOf(state.epoch())
+                || seen.standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         if (policyCanFence) {
             return resuming(why);
         }
-        if (standbys.isEmpty()
-                || !LostHosts.isPrimarySilent(context)
+        if (!LostHosts.isPrimarySilent(context)
                 || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty())) {
             return List.of();
         }
@@ -155,12 +158,12 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
                                                 : "then promote a standby yourself")));
     }
 
-    /** A release leaves out a standby after a second failure, and the primary only once Patroni runs everywhere. */
+    /** A release leaves out a standby after a second failure, and never the primary: a paused Patroni that is cut off does not stop it. */
     List<ClusterEvent> leavingOut(HandoverProgress.Outcome.Lost lost) {
         return lost.instances().stream()
                 .filter(id ->
                         handover.problem().isPresent() && !handover.moved().contains(id))
-                .filter(id -> handover.step() == HandoverStep.RESUME_PATRONI || !id.equals(primary()))
+                .filter(id -> !id.equals(primary()))
                 .filter(_ -> !context.members(id -> !lost.instances().contains(id)
                                 && !handover.moved().contains(id))
                         .isEmpty())

@@ -97,7 +97,11 @@ final class MajorUpgradeProgress {
             case ANALYZING -> orRejoin(() -> onLeader(UpgradeStep.ANALYZE, this::updateExtensions));
             case EXTENSIONS -> orRejoin(() -> onLeader(UpgradeStep.EXTENSIONS, this::backUp));
             case BACKUP -> orRejoin(this::afterBackup);
-            case UNCONFIRMED, CLOSING -> orRejoin(List::of);
+            case UNCONFIRMED -> orRejoin(List::of);
+            case CLOSING ->
+                orRejoin(() -> FirstClone.awaitedBy(context(), upgrade)
+                        .map(FirstClone::events)
+                        .orElse(List.of()));
             case CONFIRMING -> orRejoin(this::confirming);
         };
     }

@@ -154,10 +154,7 @@ public final class RunningOperations {
                     List.of("name exactly one of the operations of %s: %s".formatted(cluster, names))));
         }
         var operation = meant.getFirst();
-        return ending(
-                        context,
-                        operation,
-                        () -> abort.force() ? operation.force().or(operation::abort) : operation.abort())
+        return ending(context, operation, () -> operation.endedBy(abort))
                 .map(CommandAdmission::accepted)
                 .orElseGet(
                         () -> new Decision.Refused(new Refusal.NotReady(cluster, whyNotAborted(context, operation))));

@@ -112,7 +112,10 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
             case BACKUP -> lasting("the full backup of " + leader, EXPECTED_ONLINE);
             case UNCONFIRMED -> lasting("an operator to confirm it or roll it back", EXPECTED_UNCONFIRMED);
             case CONFIRMING -> lasting(orders("the former fallback to stream"), EXPECTED_ONLINE);
-            case CLOSING -> lasting(UpgradeMove.names(unfinished()) + " to clean up", EXPECTED_OFFLINE);
+            case CLOSING ->
+                upgrade.awaitsFirstClone()
+                        ? lasting("a member to be cloned from " + leader, EXPECTED_ONLINE)
+                        : lasting(UpgradeMove.names(unfinished()) + " to clean up", EXPECTED_OFFLINE);
         };
     }
 
@@ -143,7 +146,9 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
     }
 
     private List<InstanceId> unfinished() {
-        return context.members(id -> upgrade.holds(id) || upgrade.orders().containsKey(id));
+        return context.members(id -> upgrade.holds(id)
+                || upgrade.orders().containsKey(id)
+                || (upgrade.awaitsFirstClone() && context.state().isLedBy(id)));
     }
 
     @Override
@@ -151,13 +156,8 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
         if (isRollingBack()) {
             return rollback().cancel(Ending.BY_OPERATOR);
         }
-        if (upgrade.phase() == UpgradePhase.CLOSING && upgrade.held().isEmpty() && context.primaryServes()) {
-            var left = "the upgrade's directories stay on " + UpgradeMove.names(unfinished());
-            return Optional.of(Ending.atOnce(
-                    "nothing; " + left,
-                    move(UpgradePhase.CLOSING)
-                            .withoutOrders()
-                            .at(context.now(), "an operator ended the cleanup; " + left)));
+        if (upgrade.phase() == UpgradePhase.CLOSING) {
+            return endingCleanup("nothing").filter(_ -> !upgrade.awaitsFirstClone());
         }
         if (stage() == Admission.Stage.AFTER_UPGRADE && context.primaryServes()) {
             var why = "an operator aborted the phase %s and those after it; the cluster stays on PostgreSQL %s"
@@ -181,11 +181,31 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
             case ABORTING -> offline().forceAbort();
             case ROLLING_BACK, RESTARTING -> isRollingBack() ? rollback().force() : Optional.empty();
             case STARTING, ANALYZING, EXTENSIONS, BACKUP, UNCONFIRMED, CONFIRMING ->
-                abort().isEmpty() && rollback().obstacle().isEmpty()
+                abort().isEmpty()
+                                && (stage() != Admission.Stage.AFTER_UPGRADE
+                                        || context.state().suspicion().isPresent())
+                                && rollback().obstacle().isEmpty()
                         ? Optional.of(rollback().start())
                         : Optional.empty();
-            case CLOSING -> removingStuckMembers();
+            case CLOSING ->
+                firstClone()
+                        .flatMap(FirstClone::giveUp)
+                        .or(this::removingStuckMembers)
+                        .or(() -> firstClone()
+                                .flatMap(clone -> endingCleanup(
+                                                "the way back to the upgraded data, should the only copy be lost")
+                                        .map(ending -> ending.after(List.of(clone.cleanup())))));
         };
+    }
+
+    private Optional<Ending> endingCleanup(String loses) {
+        var left = "the upgrade's directories stay on " + UpgradeMove.names(unfinished());
+        return Optional.of(Ending.atOnce(
+                        loses + "; " + left,
+                        move(UpgradePhase.CLOSING)
+                                .withoutOrders()
+                                .at(context.now(), "an operator ended the cleanup; " + left)))
+                .filter(_ -> upgrade.held().isEmpty() && context.primaryServes());
     }
 
     /** A member that has not done its step cannot simply be started: its data directory may be of the other version. */
@@ -231,6 +251,18 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
         return command instanceof ClusterCommand.Failover failover && upgrade.phase() != UpgradePhase.STARTING
                 ? force().filter(ending -> LostHosts.isAskedFor(failover, ending))
                 : Optional.empty();
+    }
+
+    /** A command without a name may be meant for an operation that has just ended, so it neither starts nor reverses a rollback. */
+    @Override
+    public Optional<Ending> endedBy(ClusterCommand.Abort command) {
+        return command.operation().isEmpty() && (upgrade.phase().mayRollBack() || upgrade.awaitsFirstClone())
+                ? abort()
+                : Operation.super.endedBy(command);
+    }
+
+    private Optional<FirstClone> firstClone() {
+        return FirstClone.awaitedBy(context, upgrade);
     }
 
     private boolean isRollingBack() {

@@ -4,7 +4,6 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -89,12 +88,7 @@ final class UpgradeRollback {
     Ending start() {
         var why = "superseded by a rollback";
         var operation = context.ids().next();
-        var events = new ArrayList<ClusterEvent>();
-        // If the new version does not start, one failover follows another, so a rollback cannot wait for their end.
-        state.change()
-                .or(() -> state.leader().flatMap(Leadership::unfinished))
-                .flatMap(change -> new LeaderChangeOperation(context, change).abandoned(why))
-                .ifPresent(events::add);
+        var events = new ArrayList<>(abandoningLeaderChange(context, why));
         if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
             events.add(new MajorUpgradeEnded(upgrade.operation(), false, why, now));
         }
@@ -109,6 +103,17 @@ final class UpgradeRollback {
                         "rolling back to %s, which lacks all writes since the upgrade: stopping all members"
                                 .formatted(fallback())));
         return Ending.through(operation, events, loss());
+    }
+
+    /** If no server starts, one failover follows another, so there is no waiting for their end. */
+    static List<ClusterEvent> abandoningLeaderChange(DecisionContext context, String why) {
+        var state = context.state();
+        return state
+                .change()
+                .or(() -> state.leader().flatMap(Leadership::unfinished))
+                .flatMap(change -> new LeaderChangeOperation(context, change).abandoned(why))
+                .stream()
+                .toList();
     }
 
     /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
@@ -128,10 +133,9 @@ final class UpgradeRollback {
 
     /** An unreachable primary is fenced once all others have stopped, so that none acknowledges its commits, and its lease has expired. */
     List<ClusterEvent> stopping() {
-        var failure = upgrade.result(fallback(), UpgradeStep.UNDO).flatMap(StepResult::failure);
-        if (context.isLost(fallback()) || failure.isPresent()) {
+        if (isFallbackUnusable()) {
             return eventsOf(cancel("the fallback %s is unusable: %s"
-                    .formatted(fallback(), failure.orElse("its agent is unreachable"))));
+                    .formatted(fallback(), failedUndo().orElse("its agent is unreachable"))));
         }
         var running = running();
         var isFenced = running.stream().allMatch(context::isLost)
@@ -160,6 +164,12 @@ final class UpgradeRollback {
     List<ClusterEvent> restarting() {
         var outcome = offline.outcomeOfStart(plan.from());
         var timeline = offline.startedOn();
+        if (timeline.isEmpty() && FirstClone.wasGivenUp(upgrade)) {
+            return context.isLost(fallback())
+                            && upgrade.orders().keySet().stream().allMatch(context::isLost)
+                    ? eventsOf(force())
+                    : List.of();
+        }
         if (timeline.isEmpty()) {
             return hasFailedToStart() ? eventsOf(cancel(outcome)) : List.of();
         }
@@ -167,7 +177,6 @@ final class UpgradeRollback {
         events.add(new UpgradeMove(state, UpgradePhase.CLOSING)
                 .ledBy(fallback(), upgrade.oldSystem(), plan.from(), timeline.get())
                 .order(upgrade.held(), UpgradeStep.SET_ASIDE)
-                .cleaning()
                 .at(now, outcome));
         MajorUpgradeProgress.fullBackup(state, context.ids(), now).ifPresent(events::add);
         events.add(new MajorUpgradeEnded(
@@ -180,21 +189,30 @@ final class UpgradeRollback {
     }
 
     private boolean hasFailedToStart() {
-        return context.isLost(fallback()) || context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT);
+        return isFallbackUnusable() || context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT);
+    }
+
+    private boolean isFallbackUnusable() {
+        return context.isLost(fallback()) || failedUndo().isPresent();
+    }
+
+    private Optional<String> failedUndo() {
+        return upgrade.result(fallback(), UpgradeStep.UNDO).flatMap(StepResult::failure);
+    }
+
+    /** A failover that the rollback superseded may have promoted a member that is unreachable now. */
+    private boolean isLastPrimaryKnown() {
+        return context.members(id -> !id.equals(fallback()) && !seen.node(id).isAttached())
+                        .isEmpty()
+                || (upgrade.phase() == UpgradePhase.ROLLING_BACK
+                        && !state.leader().orElseThrow().epoch().isBefore(seen.recordedEpoch()));
     }
 
     /** Returns to the new version, if that loses no commit. */
     Optional<Ending> cancel(String why) {
-        var wasNotPromoted = hasFailedToStart()
-                && seen.node(fallback())
-                        .word()
-                        .map(AgentReport::postgres)
-                        .filter(server -> server.role().equals(Optional.of(PostgresReport.ServerRole.STANDBY)))
-                        .isPresent();
-        var fallbackHasNoCommit =
-                upgrade.phase() == UpgradePhase.ROLLING_BACK || offline.cannotAcknowledge() || wasNotPromoted;
+        var fallbackHasNoCommit = upgrade.phase() == UpgradePhase.ROLLING_BACK || offline.cannotAcknowledge();
         return newestUpgraded()
-                .filter(id -> fallbackHasNoCommit && id.equals(upgrade.pooler()))
+                .filter(id -> fallbackHasNoCommit && id.equals(upgrade.pooler()) && isLastPrimaryKnown())
                 .map(id -> {
                     var set =
                             LostHosts.synchronousAmong(state, id, context.members(other -> !other.equals(fallback())));
@@ -212,7 +230,7 @@ final class UpgradeRollback {
         var reachable = context.members(id -> !context.isLost(id));
         var word = LostHosts.word(context);
         var isKeyFree = seen.key() instanceof LeaderKey.Absent;
-        if (upgrade.phase() == UpgradePhase.ROLLING_BACK && !context.isLost(fallback())) {
+        if (upgrade.phase() == UpgradePhase.ROLLING_BACK && !isFallbackUnusable()) {
             var set = LostHosts.synchronousAmong(state, fallback(), reachable);
             var start = promotion()
                     .at(now, "starting %s as primary on PostgreSQL %s: %s".formatted(fallback(), plan.from(), word));
@@ -226,7 +244,8 @@ final class UpgradeRollback {
                             && running().stream().allMatch(context::isLost));
         }
         return newestUpgraded()
-                .filter(_ -> hasFailedToStart() && (isKeyFree || !context.isLost(fallback())))
+                .filter(_ -> hasFailedToStart()
+                        && (isKeyFree || (upgrade.phase() == UpgradePhase.RESTARTING && !context.isLost(fallback()))))
                 .map(id -> {
                     var set = LostHosts.synchronousAmong(
                             state,

@@ -145,6 +145,10 @@ public final class ModelCluster {
         return hosts.values().stream().anyMatch(host -> host.runsAsPrimary() && !commitsWait(host));
     }
 
+    boolean hasDataAside() {
+        return state.instances().keySet().stream().map(this::host).anyMatch(host -> !host.lost && host.hasDataAside);
+    }
+
     boolean hasDataDirectory() {
         return state.instances().keySet().stream()
                 .map(this::host)

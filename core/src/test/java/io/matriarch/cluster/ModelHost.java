@@ -33,6 +33,7 @@ final class ModelHost {
     boolean running = true;
     boolean primary;
     boolean ranNewVersion;
+    boolean hasDataAside;
     Timeline timeline = new Timeline(1);
     Epoch accepted = Epoch.NONE;
     Optional<Epoch> pledged = Optional.empty();
@@ -47,6 +48,7 @@ final class ModelHost {
         var copy = new ModelHost(id);
         copy.data = data;
         copy.lost = lost;
+        copy.hasDataAside = hasDataAside;
         copy.running = running;
         copy.primary = primary;
         copy.ranNewVersion = ranNewVersion;
@@ -90,6 +92,11 @@ final class ModelHost {
         assertThat(step == UpgradeStep.UNDO && ranNewVersion)
                 .as("an undo on %s after the new version ran", id)
                 .isFalse();
+        if (step == UpgradeStep.LINK
+                && (data.isEmpty() ? hasDataAside : data.get().equals(NEW))) {
+            data = Optional.of(NEW);
+            return StepResult.done(step, List.of());
+        }
         if ((step == UpgradeStep.LINK || step == UpgradeStep.VERIFY) && !archiveIsServed) {
             return StepResult.failed(step, "no archive");
         }
@@ -100,7 +107,10 @@ final class ModelHost {
             }
             case UNDO -> data = Optional.of(OLD);
             case DISCARD -> data = data.filter(NEW::equals);
-            case SET_ASIDE -> data = data.filter(OLD::equals);
+            case SET_ASIDE -> {
+                hasDataAside |= data.equals(Optional.of(NEW));
+                data = data.filter(OLD::equals);
+            }
             case CHECK, REHEARSE, VERIFY, ANALYZE, EXTENSIONS, CLEAN -> {}
         }
         return new StepResult(

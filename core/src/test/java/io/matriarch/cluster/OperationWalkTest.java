@@ -188,7 +188,7 @@ final class OperationWalkTest {
                     .flatMap(operation -> operation.exits().stream())
                     .toList();
             exits.forEach(exit -> cluster.copy().commanded(exit.command()));
-            if (!cluster.hasDataDirectory()) {
+            if (!cluster.hasDataDirectory() && !cluster.hasDataAside()) {
                 return;
             }
             assertThat(!exits.isEmpty() && tried.size() < 8)
@@ -217,8 +217,7 @@ final class OperationWalkTest {
         var state = cluster.state();
         var phases = phases(cluster);
         if (HandoverProgress.suspendsFailover(state)) {
-            return !state.handover().orElseThrow().kind().adopts()
-                    || (!state.isQuorum() && !cluster.wasLeaderKeyEverTaken());
+            return !state.handover().orElseThrow().kind().adopts() || !cluster.wasLeaderKeyEverTaken();
         }
         var setIsChanging = phases.contains("pending-failover suspected")
                 && !cluster.hasSettledQuorum()

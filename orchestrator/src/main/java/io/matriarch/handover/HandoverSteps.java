@@ -198,10 +198,10 @@ public final class HandoverSteps implements HandoverWork {
      * lease fences it, so Matriarch can still take the cluster back and fail over.
      */
     private Outcome stopAgents(ClusterState state, Handover handover) {
-        var mayGoBack = handover.followsSuspension()
-                && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
         hosts.each(standbys(state), host -> hosts.run(host, "stop-agent"));
-        if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
+        if (handover.followsSuspension()
+                && hosts.succeeding(List.of(first(state)), "probe").isEmpty()
+                && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
         }
@@ -248,8 +248,13 @@ public final class HandoverSteps implements HandoverWork {
     private void resumePatroni(ClusterState state) {
         var ours = new ArrayList<>(memberSlots(state));
         ours.removeAll(patroniSlots(members(state)));
-        hosts.each(members(state), host -> hosts.remote().run(host, "drop-slots", ours));
-        hosts.run(first(state), "resume-patroni");
+        // A server that is seen to be stopped cannot become a second primary, so it is left to Patroni.
+        var stopped = hosts.succeeding(members(state), "is-stopped");
+        var running = primaryFirst(state).stream()
+                .filter(host -> !stopped.contains(host))
+                .toList();
+        hosts.each(running, host -> hosts.remote().run(host, "drop-slots", ours));
+        hosts.run(running.isEmpty() ? first(state) : running.getFirst(), "resume-patroni");
     }
 
     private List<String> userSlots(ClusterState state) {

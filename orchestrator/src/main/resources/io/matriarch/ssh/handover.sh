@@ -361,6 +361,7 @@ case $action in
     undo-prepare) undo_prepare ;;
     probe) find_server ;;
     start-if-stopped) start_if_stopped ;;
+    is-stopped) ! (find_server) 2>/dev/null ;;
     is-standby) [ -e "$data/standby.signal" ] || fail "$data has no standby.signal" ;;
     make-release-final) echo final >"$home/released" && sync "$home/released" ;;
     is-release-reversible) [ ! -s "$home/released" ] || fail "the primary's agent may have been stopped" ;;

@@ -289,6 +289,15 @@ def describe_saved() -> None:
     print(json.dumps(description(config, process["dynamic"], [], problems + version_problems(config))))
 
 
+def find() -> None:
+    """Prints the process and its unit. A unit that is not running now would start Patroni later."""
+    process = running()
+    if process is not None:
+        print(process["pid"], process["unit"], sep="\n")
+    elif SAVED.exists() and saved()["unit"]:
+        print("", saved()["unit"], sep="\n")
+
+
 def with_running(action: "Callable[[Json], None]") -> None:
     process = running()
     if process is not None:
@@ -303,7 +312,7 @@ ACTIONS: "dict[str, Callable[[], None]]" = {
     ),
     "save": lambda: with_running(save),
     "check": lambda: with_running(check),
-    "find": lambda: with_running(lambda process: print(process["pid"], process["unit"], sep="\n")),
+    "find": find,
     "pause": lambda: set_pause(True),
     "undo": lambda: set_pause(bool(saved()["dynamic"].get("pause"))),
     "resume": lambda: set_pause(False),

@@ -6,7 +6,6 @@ import io.matriarch.cluster.HandoverProgress;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
-import io.matriarch.lease.LeaderSnapshot;
 import io.matriarch.lease.LeaseStep;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.event.HandoverKind;
@@ -92,12 +91,10 @@ final class ReleaseStepsTest implements HandoverHosts, EtcdCaller {
         return List.of();
     }
 
-    /** The leader key is always there, as it is until its lease expires. */
     @Override
     public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
         if (step instanceof LeaseStep.Transact<R>(var _, var then)) {
-            var key = Optional.of(new LeaderSnapshot.Stored(primary.toString(), 1, 1));
-            call(then.apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, List.of(key), 1))), patience, done);
+            call(then.apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, List.of(), 1))), patience, done);
         } else if (step instanceof LeaseStep.Done<R>(var result)) {
             done.accept(result);
         }

@@ -219,14 +219,10 @@ final class AdoptSystemIT {
         awaitEvent("starting the agents of the standbys");
 
         lab.crash(1);
-        if (!synchronous) {
-            lab.await(
-                    "a forced exit",
-                    () -> succeeds("operations", cluster.name()).contains("--force"));
-            assertThat(lab.matriarch("abort", cluster.name()).output())
-                    .contains("cannot be aborted", "these hosts are off: pg-lost-1");
-            succeeds("abort", cluster.name(), "--force");
-        }
+        lab.await("a forced exit", () -> succeeds("operations", cluster.name()).contains("--force"));
+        assertThat(lab.matriarch("abort", cluster.name()).output())
+                .contains("cannot be aborted", "these hosts are off: pg-lost-1");
+        succeeds("abort", cluster.name(), "--force");
         awaitEvent("adoption completed");
 
         assertThat(cluster.ask(cluster.awaitPrimary(1), "select count(*) from writes"))

@@ -128,4 +128,9 @@ public interface Operation {
      * @param line as it is typed
      */
     record Exit(ClusterCommand command, String line, String loses) {}
+
+    /** What that command does to it. */
+    default Optional<Ending> endedBy(ClusterCommand.Abort command) {
+        return command.force() ? force().or(this::abort) : abort();
+    }
 }

@@ -58,6 +58,16 @@ public record MajorUpgrade(
                 && state.majorUpgrade().get().phase().isOffline();
     }
 
+    /** After a rollback the fallback cleans up last, so the upgrade lasts for as long as that member has the only copy. */
+    public boolean awaitsFirstClone() {
+        return phase == UpgradePhase.CLOSING
+                && !operation.equals(id)
+                && plan.fallback()
+                        .filter(member -> !holds(member)
+                                && (hasDone(member, UpgradeStep.VERIFY) || hasDone(member, UpgradeStep.UNDO)))
+                        .isPresent();
+    }
+
     public boolean holds(InstanceId instance) {
         return held.contains(instance);
     }

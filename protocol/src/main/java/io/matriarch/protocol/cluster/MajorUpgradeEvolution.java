@@ -146,7 +146,8 @@ final class MajorUpgradeEvolution {
                         })
                         .filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING
                                 || !upgrade.held().isEmpty()
-                                || !upgrade.orders().isEmpty()));
+                                || !upgrade.orders().isEmpty()
+                                || upgrade.awaitsFirstClone()));
     }
 
     private static ClusterState with(ClusterState state, Optional<MajorUpgrade> upgrade) {

@@ -88,7 +88,11 @@ final class NoLossWithoutConsent implements Checker {
             case FailoverStarted _ -> failedOver = true;
             case MajorUpgradeAdvanced next when next.phase() == UpgradePhase.LINKING -> upgradedNanos = atNanos;
             case MajorUpgradeAdvanced next
-            when next.phase() == UpgradePhase.RESTARTING && isRollingBack() ->
+            when next.phase() == UpgradePhase.RESTARTING && isIn(UpgradePhase.ROLLING_BACK) ->
+                givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
+            // An operator gives up the fallback, and what it has acknowledged.
+            case MajorUpgradeAdvanced next
+            when next.phase() == UpgradePhase.STARTING && next.failure().isPresent() && isIn(UpgradePhase.RESTARTING) ->
                 givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
             // The rollback was cancelled.
             case MajorUpgradeAdvanced next
@@ -98,10 +102,10 @@ final class NoLossWithoutConsent implements Checker {
         }
     }
 
-    private boolean isRollingBack() {
+    private boolean isIn(UpgradePhase phase) {
         return scene.journal()
                 .flatMap(ClusterState::majorUpgrade)
-                .filter(upgrade -> upgrade.phase() == UpgradePhase.ROLLING_BACK)
+                .filter(upgrade -> upgrade.phase() == phase)
                 .isPresent();
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
@@ -69,7 +70,8 @@ final class LostHostRule implements History.Listener {
                 .isPresent();
         var holdsNoLease = state.handover()
                 .filter(handover -> !handover.kind().adopts()
-                        || (!state.isQuorum() && world.etcd.recorded().isBefore(state.epoch())))
+                        || world.etcd.recorded().isBefore(state.epoch())
+                        || handover.step() == HandoverStep.START_PRIMARY_AGENT)
                 .isPresent();
         if (isPrimaryLost && holdsNoLease) {
             return Optional.of(Exemption.PRIMARY_WITHOUT_LEASE);

@@ -2,6 +2,7 @@ package io.matriarch.simulator.trial;
 
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.HandoverProgressed;
@@ -127,7 +128,9 @@ final class OperationRun {
             }
             rule.helped();
             if (!isRemoved()
-                    && (world.patroni.isInCharge() ? world.state().handover().isEmpty() : !hasSurvivingData())) {
+                    && (world.patroni.isInCharge()
+                            ? world.state().handover().isEmpty()
+                            : !hasSurvivingData() && !hasDataAside())) {
                 return;
             }
             if (!exits.takeOne()) {
@@ -271,5 +274,16 @@ final class OperationRun {
         if (reported.add(what)) {
             sink.accept(new Violation(invariant, now(), what));
         }
+    }
+
+    private boolean hasDataAside() {
+        return world.state()
+                        .majorUpgrade()
+                        .filter(MajorUpgrade::awaitsFirstClone)
+                        .isPresent()
+                && world.all().stream()
+                        .anyMatch(node -> node.isUp()
+                                && world.state().instance(node.instance()).isPresent()
+                                && node.postgres().files().hasRolledBackData());
     }
 }

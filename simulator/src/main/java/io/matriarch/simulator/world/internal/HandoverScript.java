@@ -89,6 +89,7 @@ final class HandoverScript implements HandoverHosts {
                         "no standby.signal");
             case "make-release-final" -> files.releaseIsFinal = true;
             case "is-release-reversible" -> require(!files.releaseIsFinal, node, "the release is final");
+            case "is-stopped" -> require(!node.postgres().isRunning(), node, "PostgreSQL runs");
             case "allow-agent" -> files.released = false;
             case "start-if-stopped" -> {
                 if (files.released) {

@@ -35,4 +35,7 @@ public interface OperationFiles {
 
     /** Empty without a whole data directory. */
     Optional<DataDirectory.Present> directory();
+
+    /** Whether a rollback has set upgraded data aside. */
+    boolean hasRolledBackData();
 }

@@ -30,6 +30,7 @@ final class Directories implements OperationFiles {
     private final Function<NodeAddress, Directories> others;
     private @Nullable Data old;
     private @Nullable Data archive;
+    private @Nullable Data rolledBack;
     private @Nullable Data restored;
     /** Where the WAL of the linked directory ended before any server ran on it. */
     private long linkedAt;
@@ -89,7 +90,13 @@ final class Directories implements OperationFiles {
             case REHEARSE, ANALYZE, EXTENSIONS -> unless(agent.server.isWritable(), "connection refused");
             case UPGRADE -> throw new IllegalArgumentException("begun elsewhere: " + order);
             case VERIFY -> compare(order, files);
-            case LINK -> hasVersion(order.to()) ? Optional.empty() : link(order, files);
+            case LINK -> {
+                if (rolledBack != null && disk.data() == null) {
+                    install(rolledBack);
+                    rolledBack = null;
+                }
+                yield hasVersion(order.to()) ? Optional.empty() : link(order, files);
+            }
             case UNDO -> {
                 restoreOld();
                 yield unlessVersion(order.from());
@@ -104,7 +111,7 @@ final class Directories implements OperationFiles {
             }
             case SET_ASIDE -> {
                 if (hasVersion(order.to())) {
-                    disk.takeAway();
+                    rolledBack = disk.takeAway();
                     old = null;
                     renamed();
                 }
@@ -268,5 +275,10 @@ final class Directories implements OperationFiles {
     public Optional<DataDirectory.Present> directory() {
         agent.server.settle();
         return Optional.ofNullable(disk.data()).map(data -> data.asPresent(agent.server.isRunning()));
+    }
+
+    @Override
+    public boolean hasRolledBackData() {
+        return rolledBack != null;
     }
 }
