@@ -54,6 +54,8 @@ final class ServerNews {
                         d.trustFrom = turn.server.trustFrom();
                         d.mayWrite = !HandsOff.allowsStartOf(turn, report);
                     });
+                } else if (hasDataAgain(turn, report)) {
+                    changedOnDisk(turn);
                 } else {
                     // A disk that was full when it ended may have room again.
                     turn.server = turn.server.with(d -> d.seen = report.failure()
@@ -67,6 +69,16 @@ final class ServerNews {
         if (hadNoRoom && !hasNoRoom(turn)) {
             RepairProgress.diskSpaceFreed(turn);
         }
+    }
+
+    /** A step of a major upgrade has put a data directory back. */
+    private static boolean hasDataAgain(Turn turn, PostgresReport report) {
+        return turn.pledge.hold().isPresent()
+                && report.system().isPresent()
+                && turn.server
+                        .directory()
+                        .filter(DataDirectory.Absent.class::isInstance)
+                        .isPresent();
     }
 
     private static boolean hasNoRoom(Turn turn) {

@@ -166,7 +166,8 @@ final class UpgradeRollback {
         var timeline = offline.startedOn();
         if (timeline.isEmpty() && FirstClone.wasGivenUp(upgrade)) {
             return context.isLost(fallback())
-                            && upgrade.orders().keySet().stream().allMatch(context::isLost)
+                            && context.members(id -> !context.isLost(id) && isRestoring(id))
+                                    .isEmpty()
                     ? eventsOf(force())
                     : List.of();
         }
@@ -186,6 +187,12 @@ final class UpgradeRollback {
                         .formatted(outcome, MajorUpgradeProgress.inventoryAdvice(plan.from())),
                 now));
         return events;
+    }
+
+    private boolean isRestoring(InstanceId id) {
+        return upgrade.orders().containsKey(id)
+                || (upgrade.hasDone(id, UpgradeStep.LINK)
+                        && offline.stopped(id).flatMap(PostgresReport::system).isEmpty());
     }
 
     private boolean hasFailedToStart() {
@@ -255,7 +262,11 @@ final class UpgradeRollback {
                                     .toList());
                     var loss = "the commits that %s lacks, such as any that %s has taken since the rollback"
                             .formatted(id, fallback());
-                    return returning(returnTo(id).failing(loss), set, word, loss + LostHosts.warning(context, set));
+                    return returning(
+                            returnTo(id).failing(loss + ", are lost"),
+                            set,
+                            word,
+                            loss + LostHosts.warning(context, set));
                 });
     }
 
@@ -269,6 +280,11 @@ final class UpgradeRollback {
                         .equals(system))
                 .max(Comparator.comparing(this::timelineOf)
                         .thenComparing(upgrade.pooler()::equals)
+                        // A stopped server reports no position, and no role unless it is a standby.
+                        .thenComparing(id -> seen.node(id)
+                                .postgres()
+                                .flatMap(PostgresReport::role)
+                                .isEmpty())
                         .thenComparing(id -> seen.node(id).position().orElse(Lsn.ZERO)));
     }
 
