@@ -242,6 +242,10 @@ final class MajorUpgradeProgress {
             // No backup of the old version can be restored with the new one's WAL.
             return List.of(again.get());
         }
+        if (wasInterrupted && upgrade.failure().isEmpty()) {
+            var why = "a leader change interrupted the backup; take a full one";
+            return List.of(move(UpgradePhase.BACKUP).failing(why).at(now, why));
+        }
         var summary = "%s is upgraded to PostgreSQL %s%s"
                 .formatted(
                         state.name(),
@@ -291,7 +295,8 @@ final class MajorUpgradeProgress {
     /** Such a member is left to the cleanup, which has an exit for it. */
     private boolean cannotRejoin(InstanceId id) {
         return context().isLost(id)
-                || upgrade.result(id, UpgradeStep.DISCARD)
+                || Optional.ofNullable(upgrade.results().get(id))
+                        .filter(last -> last.step() != UpgradeStep.LINK && !last.foundMismatch())
                         .flatMap(StepResult::failure)
                         .isPresent();
     }

@@ -12,6 +12,7 @@ import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
@@ -163,7 +164,10 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
             var why = "an operator aborted the phase %s and those after it; the cluster stays on PostgreSQL %s"
                     .formatted(Progress.word(upgrade.phase()), upgrade.plan().to());
             return Optional.of(Ending.atOnce(
-                    "no commit; the cluster stays on the new version, and the remaining steps are left to you",
+                    "no commit; the cluster stays on the new version, and the remaining steps are left to you"
+                            + (upgrade.phase() == UpgradePhase.CONFIRMING
+                                    ? "; the fallback is upgraded all the same"
+                                    : ""),
                     move(UpgradePhase.UNCONFIRMED).onlyOrdersOfHeld().at(context.now(), why),
                     new MajorUpgradeEnded(id(), false, why, context.now())));
         }
@@ -245,11 +249,15 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
                         rollback().loss()));
     }
 
-    /** A forced failover ends a wait for lost hosts. It never starts a rollback. */
+    /** A forced failover ends a wait for lost hosts. It never starts a rollback, and turns to the new version only for a named candidate. */
     @Override
     public Optional<Ending> answer(ClusterCommand command) {
         return command instanceof ClusterCommand.Failover failover && upgrade.phase() != UpgradePhase.STARTING
                 ? force().filter(ending -> LostHosts.isAskedFor(failover, ending))
+                        .filter(ending -> failover.candidate().isPresent()
+                                || ending.events().stream()
+                                        .noneMatch(event -> event instanceof MajorUpgradeAdvanced next
+                                                && next.phase() == UpgradePhase.STARTING))
                 : Optional.empty();
     }
 

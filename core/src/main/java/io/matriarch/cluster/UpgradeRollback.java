@@ -138,12 +138,28 @@ final class UpgradeRollback {
                     .formatted(fallback(), failedUndo().orElse("its agent is unreachable"))));
         }
         var running = running();
+        var mayHavePrimary = running.contains(leader()) || (!running.isEmpty() && hasSupersededPromotion());
         var isFenced = running.stream().allMatch(context::isLost)
-                && (!running.contains(leader())
+                && (!mayHavePrimary
                         || (running.size() == 1
                                 && seen.key() instanceof LeaderKey.Absent
                                 && context.hasLasted(upgrade.since(), fencingTime())));
         return isFenced && isFallbackReady() ? offline.restart(promotion(), fallback()) : List.of();
+    }
+
+    /** Whether the candidate of a leader change had acquired the leader key when the rollback began. */
+    private boolean hasSupersededPromotion() {
+        return state.leader().orElseThrow().epoch().isBefore(seen.recordedEpoch());
+    }
+
+    /** A server that hangs in its shutdown has no lease either once the leader key is free. */
+    private boolean isNotAwaited(InstanceId id) {
+        return context.isLost(id)
+                || (context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT)
+                        && seen.node(id)
+                                .postgres()
+                                .filter(PostgresReport::isWritable)
+                                .isEmpty());
     }
 
     private List<InstanceId> running() {
@@ -211,8 +227,7 @@ final class UpgradeRollback {
     private boolean isLastPrimaryKnown() {
         return context.members(id -> !id.equals(fallback()) && !seen.node(id).isAttached())
                         .isEmpty()
-                || (upgrade.phase() == UpgradePhase.ROLLING_BACK
-                        && !state.leader().orElseThrow().epoch().isBefore(seen.recordedEpoch()));
+                || (upgrade.phase() == UpgradePhase.ROLLING_BACK && !hasSupersededPromotion());
     }
 
     /** Returns to the new version, if that loses no commit. */
@@ -247,12 +262,12 @@ final class UpgradeRollback {
                             loss() + LostHosts.warning(context, set)))
                     .filter(_ -> isKeyFree
                             && isFallbackReady()
-                            && running().contains(leader())
-                            && running().stream().allMatch(context::isLost));
+                            && !running().isEmpty()
+                            && running().stream().allMatch(this::isNotAwaited));
         }
         return newestUpgraded()
                 .filter(_ -> hasFailedToStart()
-                        && (isKeyFree || (upgrade.phase() == UpgradePhase.RESTARTING && !context.isLost(fallback()))))
+                        && (isKeyFree || (seen.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
                 .map(id -> {
                     var set = LostHosts.synchronousAmong(
                             state,
