@@ -37,6 +37,11 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                 : List.of();
     }
 
+    boolean hasNoReachableMember() {
+        return context.members(id -> !id.equals(fallback) && !context.isLost(id))
+                .isEmpty();
+    }
+
     ClusterEvent cleanup() {
         return new UpgradeMove(context.state(), UpgradePhase.CLOSING)
                 .order(List.of(fallback), UpgradeStep.CLEAN)

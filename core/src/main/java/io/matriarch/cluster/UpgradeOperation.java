@@ -196,6 +196,8 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
                         .flatMap(FirstClone::giveUp)
                         .or(this::removingStuckMembers)
                         .or(() -> firstClone()
+                                .filter(clone -> clone.hasNoReachableMember()
+                                        || context.hasLasted(upgrade.since(), EXPECTED_ONLINE))
                                 .flatMap(clone -> endingCleanup(
                                                 "the way back to the upgraded data, should the only copy be lost")
                                         .map(ending -> ending.after(List.of(clone.cleanup())))));
@@ -216,7 +218,9 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
     private Optional<Ending> removingStuckMembers() {
         var state = context.state();
         var stuck = context.members(id -> upgrade.holds(id)
-                && (context.isLost(id) || !upgrade.orders().containsKey(id))
+                && (context.isLost(id)
+                        || !upgrade.orders().containsKey(id)
+                        || context.hasLasted(upgrade.since(), EXPECTED_OFFLINE))
                 && state.instance(id).flatMap(InstanceState::task).isEmpty());
         if (stuck.isEmpty() || !ClusterReactions.isCalm(state) || !context.primaryServes()) {
             return Optional.empty();
@@ -264,7 +268,11 @@ record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) implement
     /** A command without a name may be meant for an operation that has just ended, so it neither starts nor reverses a rollback. */
     @Override
     public Optional<Ending> endedBy(ClusterCommand.Abort command) {
-        return command.operation().isEmpty() && (upgrade.phase().mayRollBack() || upgrade.awaitsFirstClone())
+        return command.operation().isEmpty()
+                        && (upgrade.phase().mayRollBack()
+                                || upgrade.phase() == UpgradePhase.STARTING
+                                || upgrade.phase() == UpgradePhase.CONFIRMING
+                                || upgrade.awaitsFirstClone())
                 ? abort()
                 : Operation.super.endedBy(command);
     }

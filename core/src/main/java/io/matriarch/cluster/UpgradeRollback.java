@@ -181,11 +181,7 @@ final class UpgradeRollback {
         var outcome = offline.outcomeOfStart(plan.from());
         var timeline = offline.startedOn();
         if (timeline.isEmpty() && FirstClone.wasGivenUp(upgrade)) {
-            return context.isLost(fallback())
-                            && context.members(id -> !context.isLost(id) && isRestoring(id))
-                                    .isEmpty()
-                    ? eventsOf(force())
-                    : List.of();
+            return context.isLost(fallback()) && !isAnyRestoring() ? whenRestored() : List.of();
         }
         if (timeline.isEmpty()) {
             return hasFailedToStart() ? eventsOf(cancel(outcome)) : List.of();
@@ -203,6 +199,31 @@ final class UpgradeRollback {
                         .formatted(outcome, MajorUpgradeProgress.inventoryAdvice(plan.from())),
                 now));
         return events;
+    }
+
+    /** A member that could not put its upgraded data back may have had the newest, so then the operator decides. */
+    private List<ClusterEvent> whenRestored() {
+        var failed = context.members(id -> upgrade.result(id, UpgradeStep.LINK)
+                .flatMap(StepResult::failure)
+                .isPresent());
+        if (failed.isEmpty()) {
+            return eventsOf(force());
+        }
+        var why =
+                "the data of PostgreSQL %s could not be put back on %s".formatted(plan.to(), UpgradeMove.names(failed));
+        return newestUpgraded().isPresent()
+                ? List.of()
+                : List.of(
+                        new UpgradeMove(state, UpgradePhase.CLOSING)
+                                .order(upgrade.held(), UpgradeStep.SET_ASIDE)
+                                .at(now, why),
+                        new MajorUpgradeEnded(upgrade.operation(), false, why, now));
+    }
+
+    private boolean isAnyRestoring() {
+        return FirstClone.wasGivenUp(upgrade)
+                && !context.members(id -> !context.isLost(id) && isRestoring(id))
+                        .isEmpty();
     }
 
     private boolean isRestoring(InstanceId id) {
@@ -253,7 +274,8 @@ final class UpgradeRollback {
         var word = LostHosts.word(context);
         var isKeyFree = seen.key() instanceof LeaderKey.Absent;
         if (upgrade.phase() == UpgradePhase.ROLLING_BACK && !isFallbackUnusable()) {
-            var set = LostHosts.synchronousAmong(state, fallback(), reachable);
+            var set = LostHosts.synchronousAmong(
+                    state, fallback(), context.members(id -> offline.stopped(id).isPresent()));
             var start = promotion()
                     .at(now, "starting %s as primary on PostgreSQL %s: %s".formatted(fallback(), plan.from(), word));
             return Optional.of(Ending.through(
@@ -266,6 +288,7 @@ final class UpgradeRollback {
                             && running().stream().allMatch(this::isNotAwaited));
         }
         return newestUpgraded()
+                .filter(_ -> !isAnyRestoring() || context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT))
                 .filter(_ -> hasFailedToStart()
                         && (isKeyFree || (seen.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
                 .map(id -> {

@@ -121,6 +121,46 @@ final class MajorUpgradeProgressTest {
     }
 
     @Test
+    void aRollbackWaitsForTheLeaseOfAnUnreachableCandidate() {
+        var agents = started(true).run();
+        var state = agents.scene.state();
+        var now = agents.scene.now();
+        agents.scene.happened(new RevocationStarted(
+                new OperationId("fence"),
+                state.epoch().next(),
+                instance(1),
+                StandbyRecord.settled(state.epoch(), state.standbys()),
+                7,
+                "stopped",
+                now,
+                now,
+                List.of(),
+                now));
+        agents.scene.leaderKeyHeldBy(2);
+        agents.lose(2);
+        assertThat(agents.ask(new UpgradeRequest.Rollback()).run().phase()).contains(UpgradePhase.ROLLING_BACK);
+
+        agents.scene.leaseRunsOut();
+        assertThat(agents.run().scene.state().isLedBy(instance(3))).isTrue();
+    }
+
+    @Test
+    void aForcedAbortRollsBackOnlyAnUpgradeThatItNames() {
+        var agents = started(true).run();
+        var scene = agents.scene;
+        assertThat(ClusterDecider.decide(
+                        scene.state(),
+                        new ClusterCommand.Abort(Optional.empty(), true),
+                        scene.seen(),
+                        scene.now(),
+                        () -> new OperationId("unused")))
+                .isInstanceOf(Decision.Refused.class);
+
+        scene.commanded(new ClusterCommand.Abort(Optional.of("upgrade"), true));
+        assertThat(agents.phase()).contains(UpgradePhase.ROLLING_BACK);
+    }
+
+    @Test
     void aRollbackWaitsForTheLeaseOfAnUnreachablePrimary() {
         var agents = started(true).run();
         agents.lose(1);

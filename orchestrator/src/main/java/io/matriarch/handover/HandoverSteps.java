@@ -198,10 +198,11 @@ public final class HandoverSteps implements HandoverWork {
      * lease fences it, so Matriarch can still take the cluster back and fail over.
      */
     private Outcome stopAgents(ClusterState state, Handover handover) {
+        // An earlier release marks no attempt as final, but deletes the leader key.
+        var mayGoBack = handover.followsSuspension()
+                && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
         hosts.each(standbys(state), host -> hosts.run(host, "stop-agent"));
-        if (handover.followsSuspension()
-                && hosts.succeeding(List.of(first(state)), "probe").isEmpty()
-                && isReversible(standbys(state))) {
+        if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
         }
