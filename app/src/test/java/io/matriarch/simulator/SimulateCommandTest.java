@@ -143,7 +143,8 @@ class SimulateCommandTest {
                 .contains("== busy, seeds 1..40")
                 .contains("== quorum-busy, seeds 1..40")
                 .contains("== storage, seeds 1..300")
-                .contains("gate: 5,400 seeds");
+                .contains("== operations, seeds 1..210")
+                .contains("gate: 5,700 seeds");
         broken.put(1_100L, Invariant.NO_FLAPPING);
         assertThat(simulate("--gate")).isEqualTo(3);
     }

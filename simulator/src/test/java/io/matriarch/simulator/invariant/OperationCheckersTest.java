@@ -3,11 +3,16 @@ package io.matriarch.simulator.invariant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.Happening;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +41,29 @@ class OperationCheckersTest {
     }
 
     @Test
-    void aForcedExitCoversOneChangeOfPrimary() {
+    void aForcedAbortAloneExcusesNoLoss() {
         leads(ONE);
         aborts(true);
+        leads(TWO);
+        assertThat(violations).hasSize(1);
+    }
+
+    @Test
+    void aForcedPromotionCoversOneChangeOfPrimary() {
+        leads(ONE);
+        var now = Instant.EPOCH;
+        var forced = new FailoverStarted(
+                new OperationId("op"),
+                new Epoch(2),
+                Optional.of(ONE),
+                TWO,
+                "forced",
+                now,
+                now,
+                List.of(new Evidence.OrderedByOperator(true, now)),
+                List.of(),
+                now);
+        commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", forced));
         leads(TWO);
         assertThat(violations).isEmpty();
         assertThat(commits.losses()).hasSize(1);
