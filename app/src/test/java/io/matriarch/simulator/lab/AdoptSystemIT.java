@@ -221,7 +221,7 @@ final class AdoptSystemIT {
         lab.crash(1);
         lab.await("a forced exit", () -> succeeds("operations", cluster.name()).contains("--force"));
         assertThat(lab.matriarch("abort", cluster.name()).output())
-                .contains("cannot be aborted", "these hosts are off: pg-lost-1");
+                .contains("cannot be aborted", "these hosts are off: " + cluster.name() + "-1");
         succeeds("abort", cluster.name(), "--force");
         awaitEvent("adoption completed");
 
