@@ -1,10 +1,12 @@
 import { useSyncExternalStore } from "react";
 
 const KEY = "matriarch.theme";
-const system = matchMedia("(prefers-color-scheme: dark)");
+const DARK = "(prefers-color-scheme: dark)";
+const system = matchMedia(DARK);
 const listeners = new Set<() => void>();
 
-const current = () => localStorage.getItem(KEY) ?? (system.matches ? "dark" : "light");
+// Chromium sends no change event for a value that was already read from the same list.
+const current = () => localStorage.getItem(KEY) ?? (matchMedia(DARK).matches ? "dark" : "light");
 
 function apply() {
   document.documentElement.dataset.theme = current();
