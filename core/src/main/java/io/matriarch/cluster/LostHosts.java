@@ -9,6 +9,7 @@ import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -48,8 +49,14 @@ final class LostHosts {
     static List<InstanceId> available(DecisionContext context) {
         var upgrade = context.state().majorUpgrade();
         return context.members(id -> !context.isLost(id)
-                && upgrade.filter(running -> running.holds(id) && UpgradeRollback.isUntouched(running, id))
+                && upgrade.filter(running -> running.holds(id)
+                                && (UpgradeRollback.isUntouched(running, id) || hangsInShutdown(context, running, id)))
                         .isEmpty());
+    }
+
+    private static boolean hangsInShutdown(DecisionContext context, MajorUpgrade upgrade, InstanceId id) {
+        return context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT)
+                && !TaskProgress.isAtRest(context.seen().node(id));
     }
 
     /** The synchronous set of {@code primary}; empty in async mode, and if none of {@code members} may acknowledge. */

@@ -9,6 +9,8 @@ import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
@@ -125,6 +127,24 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                 "nothing; %s rejoins, by a clone if its data are already deleted".formatted(instance);
         };
         return Optional.of(Ending.atOnce(loses, failed(Ending.BY_OPERATOR)));
+    }
+
+    /** Completes an overdue removal. The agent is retired, so the server must not be able to accept writes. */
+    @Override
+    public Optional<Ending> force() {
+        var isHarmless = context.seen()
+                .node(instance)
+                .word()
+                .filter(report ->
+                        report.heldEpoch().isEmpty() && !report.postgres().mayBeWritable())
+                .isPresent();
+        return Optional.of(Ending.atOnce(
+                        "no commit; %s is removed although its PostgreSQL has not stopped".formatted(instance),
+                        new InstanceTaskCompleted(task.operation(), instance, context.now()),
+                        new InstanceRemoved(instance, false, context.now())))
+                .filter(_ -> task.kind() == TaskKind.REMOVE
+                        && isHarmless
+                        && context.now().isAfter(progress().deadline()));
     }
 
     @Override

@@ -201,13 +201,13 @@ final class UpgradeRollback {
         return events;
     }
 
-    /** A member that could not put its upgraded data back may have had the newest, so then the operator decides. */
+    /** A member that is lost or could not put its upgraded data back may have had the newest, so then the operator decides. */
     private List<ClusterEvent> whenRestored() {
         var failed = context.members(id -> upgrade.result(id, UpgradeStep.LINK)
                 .flatMap(StepResult::failure)
                 .isPresent());
         if (failed.isEmpty()) {
-            return eventsOf(force());
+            return context.members(context::isLost).equals(List.of(fallback())) ? eventsOf(force()) : List.of();
         }
         var why =
                 "the data of PostgreSQL %s could not be put back on %s".formatted(plan.to(), UpgradeMove.names(failed));
@@ -246,9 +246,12 @@ final class UpgradeRollback {
 
     /** A failover that the rollback superseded may have promoted a member that is unreachable now. */
     private boolean isLastPrimaryKnown() {
-        return context.members(id -> !id.equals(fallback()) && !seen.node(id).isAttached())
+        return context.members(id ->
+                                !id.equals(fallback()) && seen.node(id).word().isEmpty())
                         .isEmpty()
-                || (upgrade.phase() == UpgradePhase.ROLLING_BACK && !hasSupersededPromotion());
+                || (upgrade.phase() == UpgradePhase.ROLLING_BACK
+                        && !(seen.key() instanceof LeaderKey.Unknown)
+                        && !hasSupersededPromotion());
     }
 
     /** Returns to the new version, if that loses no commit. */
@@ -281,7 +284,8 @@ final class UpgradeRollback {
             return Optional.of(Ending.through(
                             upgrade.operation(),
                             offline.withStandbys(start, set),
-                            loss() + LostHosts.warning(context, set)))
+                            loss() + "; PostgreSQL has not stopped on " + UpgradeMove.names(running())
+                                    + LostHosts.warning(context, set)))
                     .filter(_ -> isKeyFree
                             && isFallbackReady()
                             && !running().isEmpty()

@@ -31,7 +31,7 @@ public interface Operation {
     /** Where it is now. */
     Progress progress();
 
-    /** What {@code abort} does now. It loses no commit, and relies on nobody's word. */
+    /** What {@code abort} does now. It loses no commit, and does not assume that an unreachable host is off. */
     Optional<Ending> abort();
 
     /** What {@code abort --force} does instead. */
