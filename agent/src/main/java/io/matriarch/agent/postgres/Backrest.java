@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class Backrest implements Backups {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backrest.class);
-    private static final Duration LONGEST_BACKUP = Duration.ofHours(24);
+
     private static final Duration LONGEST_LOOK = Duration.ofMinutes(2);
     private static final Duration LONGEST_HANDOVER = Duration.ofSeconds(10);
     private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -54,6 +53,7 @@ public final class Backrest implements Backups {
     private final DataInspection inspection;
     private final BackrestRestore restore;
     private final RepositoryRoom room;
+    private final BackrestBackup backup;
 
     /** The repository that was made ready for a leader; one that is declared later is not yet. */
     private volatile Optional<BackupSpec> ready = Optional.empty();
@@ -74,6 +74,7 @@ public final class Backrest implements Backups {
         inspection = DataInspection.of(home, account);
         restore = new BackrestRestore(home, account, inspection);
         room = new RepositoryRoom(home, disks);
+        backup = new BackrestBackup(home, account, ticker);
     }
 
     @Override
@@ -291,32 +292,11 @@ public final class Backrest implements Backups {
         if (lack.isPresent()) {
             return new Outcome.Failed(lack.get());
         }
-        var total = ServerFiles.size(home.data());
-        var words = files.command(
-                settings,
-                "--type=" + type.word(),
-                "--log-level-console=off",
-                "--log-level-stderr=detail",
-                "--no-log-timestamp",
-                "backup");
-        var ran = commands.run(
-                words,
-                Map.of(),
-                LONGEST_BACKUP,
-                line -> share(line)
-                        .ifPresent(share -> progress.accept(new Progress((long) (share * total), Optional.of(total)))));
-        return switch (ran) {
-            case Commands.Ran.Exited exited
-            when exited.succeeded() -> {
-                LOG.info("completed {} backup", type.word());
-                goesOnFrom = Optional.empty();
-                yield new Outcome.Done();
-            }
-            case Commands.Ran.Exited exited -> new Outcome.Failed(errors(exited));
-            case Commands.Ran.TimedOut _ ->
-                new Outcome.TimedOut("the backup took more than " + Durations.text(LONGEST_BACKUP));
-            case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
-        };
+        var outcome = backup.take(settings, type, progress);
+        if (outcome instanceof Outcome.Done) {
+            goesOnFrom = Optional.empty();
+        }
+        return outcome;
     }
 
     @Override

@@ -1,0 +1,49 @@
+package io.matriarch.protocol.internal.job;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a job has found. It has passed if there is neither a finding nor a failure.
+ *
+ * @param findings damage and failed assertions, one line each; at most {@link #MOST_FINDINGS}
+ * @param failure why it could not be carried out to its end
+ * @param port where a branch accepts connections
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record JobResult(
+        Duration took,
+        Optional<Restored> restored,
+        List<String> findings,
+        Optional<String> failure,
+        Optional<Integer> port) {
+
+    public static final int MOST_FINDINGS = 20;
+
+    public JobResult {
+        findings = List.copyOf(findings);
+    }
+
+    /**
+     * The copy of a drill or a branch.
+     *
+     * @param bytes of the backup's database
+     * @param walBytes replayed
+     */
+    public record Restored(String backup, long bytes, long walBytes, Duration copying, Duration replaying) {
+        /** The measured time to restore. */
+        public Duration total() {
+            return copying.plus(replaying);
+        }
+    }
+
+    public static JobResult failed(Duration took, String why) {
+        return new JobResult(took, Optional.empty(), List.of(), Optional.of(why), Optional.empty());
+    }
+
+    public boolean passed() {
+        return findings.isEmpty() && failure.isEmpty();
+    }
+}
