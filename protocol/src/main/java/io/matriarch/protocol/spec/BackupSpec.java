@@ -1,5 +1,7 @@
 package io.matriarch.protocol.spec;
 
+import java.time.Duration;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param s3 where the repository is, unless it is on the nodes
  * @param cipherRevision of an encrypted repository: how often its passphrase, which is in the secret store, was changed
  * @param first whether the first is taken by itself, as it is when absent
+ * @param more absent when all of them have their defaults
  */
 public record BackupSpec(
         Optional<String> directory,
@@ -24,13 +27,20 @@ public record BackupSpec(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<S3Spec> s3,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BundleSpec> bundles,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> cipherRevision,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> first) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> first,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupOptions> more) {
 
     /** In the directory of each instance, two full backups. */
     public static final BackupSpec LOCAL = new BackupSpec(Optional.empty(), 2, false);
 
     public BackupSpec {
         Require.that(retainedFull > 0, "retention_full must be at least 1, not %s", retainedFull);
+        more = more.filter(options -> !options.equals(BackupOptions.NONE));
+    }
+
+    /** With {@link BackupOptions#NONE}. */
+    public BackupSpec(Optional<String> directory, int retainedFull, boolean retainedByDays, Optional<BackupSchedule> schedule, Optional<S3Spec> s3, Optional<BundleSpec> bundles, Optional<Integer> cipherRevision, Optional<Boolean> first) {
+        this(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, first, Optional.empty());
     }
 
     /** A repository on the nodes. */
@@ -49,17 +59,17 @@ public record BackupSpec(
     /** The same in a bucket. */
     public BackupSpec in(S3Spec bucket) {
         return new BackupSpec(
-                directory, retainedFull, retainedByDays, schedule, Optional.of(bucket), bundles, cipherRevision, first);
+                directory, retainedFull, retainedByDays, schedule, Optional.of(bucket), bundles, cipherRevision, first, more);
     }
 
     /** The same, taken by itself at these times. */
     public BackupSpec at(Optional<BackupSchedule> times) {
-        return new BackupSpec(directory, retainedFull, retainedByDays, times, s3, bundles, cipherRevision, first);
+        return new BackupSpec(directory, retainedFull, retainedByDays, times, s3, bundles, cipherRevision, first, more);
     }
 
     /** The same, with or without a first one that is taken by itself. */
     public BackupSpec withFirst(Optional<Boolean> other) {
-        return new BackupSpec(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, other);
+        return new BackupSpec(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, other, more);
     }
 
     /** The same, whose secrets were changed so often; what needs none has no revision. */
@@ -71,12 +81,51 @@ public record BackupSpec(
                 schedule,
                 s3.map(bucket -> bucket.withSecretRevision(ofAccess)),
                 bundles,
-                cipherRevision.map(_ -> ofCipher),
-                first);
+                cipherRevision.map(_ -> ofCipher), first, more);
     }
 
     /** Whether the first is taken without being asked for. */
     public boolean beginsByItself() {
         return first.orElse(true);
+    }
+
+    public BackupSpec with(BackupOptions options) {
+        return new BackupSpec(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, first, Optional.of(options));
+    }
+
+    public BackupOptions options() {
+        return more.orElse(BackupOptions.NONE);
+    }
+
+    /** Within which a commit is in the repository; zero when there is no limit. */
+    public Duration archiveTimeout() {
+        return options().archiveTimeout().orElse(BackupOptions.DEFAULT_ARCHIVE_TIMEOUT);
+    }
+
+    public DrillSpec drills() {
+        return options().drills();
+    }
+
+    /** 1 or 2. */
+    public int repositories() {
+        return options().second().isEmpty() ? 1 : 2;
+    }
+
+    /** Whether repository 1 is not a directory on the hosts. */
+    @JsonIgnore
+    public boolean isRemote() {
+        return isRemote(1);
+    }
+
+    /** The same of repository 1 or 2. A mounted share is a directory. */
+    public boolean isRemote(int repository) {
+        return !type(repository).equals("posix") && !type(repository).equals("cifs");
+    }
+
+    /** pgBackRest's {@code repo-type} of repository 1 or 2. */
+    public String type(int repository) {
+        return repository == 1
+                ? options().repository().getOrDefault("type", s3.isPresent() ? "s3" : "posix")
+                : options().second().getOrDefault("type", "posix");
     }
 }
