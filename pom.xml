@@ -671,6 +671,8 @@
               <exclude>**/*SystemIT.java</exclude>
               <exclude>**/InstallationIT.java</exclude>
               <exclude>**/LiveIT.java</exclude>
+              <!-- ./dev stores runs these. -->
+              <exclude>**/*StoresIT.java</exclude>
             </excludes>
           </configuration>
           <executions>

@@ -1,5 +1,7 @@
 package io.matriarch.host;
 
+import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.config.MatriarchConfig;
 import io.matriarch.host.HostSpec.Instance;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -46,11 +48,10 @@ record NodeLayout(
                         Optional.of(home(instance)),
                         settings.value(NamedSetting.DATA),
                         settings.value(NamedSetting.WAL),
-                        settings.around()
-                                .backups()
-                                .filter(backups -> backups.s3().isEmpty())
-                                .flatMap(backups -> backups.directory()))
+                        repository(settings, 1), repository(settings, 2))
                 .flatMap(Optional::stream)
                 .toList();
     }
+
+private static Optional<String> repository(ClusterSettings settings, int number) { return settings.around().backups().filter(backups -> !backups.isRemote(number)).map(backups -> BackrestOptions.repository(backups, number).get("path")); }
 }

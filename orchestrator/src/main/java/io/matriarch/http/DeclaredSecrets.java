@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
 /** The secrets of an inventory: into a revision that takes effect only if the cluster accepts the command that names it. */
 final class DeclaredSecrets {
 
+/** How {@link #changed} names the owner of the secrets of backups. */
+static final String REPOSITORY = "the backup repository";
+
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredSecrets.class);
 
     /** By which agents, members and exporters get in. */
@@ -74,8 +77,8 @@ final class DeclaredSecrets {
         declared.passwords().keySet().stream()
                 .filter(role -> changed.contains(SecretNames.of(role)))
                 .forEach(role -> owners.add(role.value()));
-        if (changed.contains(SecretNames.BACKUP_ACCESS) || changed.contains(SecretNames.BACKUP_CIPHER)) {
-            owners.add("the backup repository");
+        if (changed.stream().anyMatch(name -> name.startsWith(SecretNames.backup("")))) {
+            owners.add(REPOSITORY);
         }
         if (changed.contains(SecretNames.REST_API)) {
             owners.add("the REST API");
@@ -211,7 +214,11 @@ final class DeclaredSecrets {
         var cipher = count.applyAsInt(
                 SecretNames.BACKUP_CIPHER,
                 repository.flatMap(BackupSpec::cipherRevision).orElse(0));
-        var backups = next.around().backups().map(some -> some.withRevisions(access, cipher));
+        var last = repository.orElse(BackupSpec.LOCAL).options().secretRevisions();
+var backups = next.around().backups().map(some -> {
+ var others = new TreeMap<>(some.options().secretRevisions());
+ others.replaceAll((name, _) -> count.applyAsInt(SecretNames.backup(name), last.getOrDefault(name, 0)));
+ return some.withRevisions(access, cipher).with(some.options().withSecretRevisions(others)); });
         return next.withRoles(roles).withPeriphery(next.around().withBackups(backups));
     }
 
@@ -221,7 +228,7 @@ final class DeclaredSecrets {
         declared.baselines().forEach((database, sql) -> all.put(SecretNames.baseline(database), sql));
         declared.restPassword().ifPresent(password -> all.put(SecretNames.REST_API, password));
         declared.backupSecrets().access().ifPresent(key -> all.put(SecretNames.BACKUP_ACCESS, key));
-        declared.backupSecrets().cipher().ifPresent(passphrase -> all.put(SecretNames.BACKUP_CIPHER, passphrase));
+        declared.backupSecrets().cipher().ifPresent(passphrase -> all.put(SecretNames.BACKUP_CIPHER, passphrase)); declared.backupSecrets().byName().forEach((name, secret) -> all.put(SecretNames.backup(name), secret));
         return all;
     }
 

@@ -1,5 +1,7 @@
 package io.matriarch.http;
 
+import java.util.Optional;
+import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.lease.EtcdChoice;
@@ -27,7 +29,10 @@ public record HttpPorts(
         IdempotencyKeys keys,
         AccessPorts access,
         ApiTls tls,
-        HandoverPlanner handovers) {
+        HandoverPlanner handovers, Optional<RepositoryHosts> repositories) {
+
+/** Without trying backup repositories. */
+public HttpPorts(ClusterGateway gateway, EventLog log, EventFeed feed, SecretStore secrets, EtcdChoice etcd, BooleanSupplier ready, InstantSource clock, IdempotencyKeys keys, AccessPorts access, ApiTls tls, HandoverPlanner handovers) { this(gateway, log, feed, secrets, etcd, ready, clock, keys, access, tls, handovers, Optional.empty()); }
 
     /** Without adoption and release. */
     public HttpPorts(

@@ -25,7 +25,7 @@ final class Findings {
     private static final int MOST_NOTICES = 1_000;
     private static final int LONGEST_VALUE = 80;
     private static final Pattern SECRET =
-            Pattern.compile("(password|passwd|secret|token|credential|access_key|_pass$|_key$)");
+            Pattern.compile("(password|passwd|passphrase|secret|token|credential|access_key|_pass$|_key$)");
 
     private final String file;
     private final Set<InventoryError> errors = new LinkedHashSet<>();

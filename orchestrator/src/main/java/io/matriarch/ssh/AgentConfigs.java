@@ -1,5 +1,6 @@
 package io.matriarch.ssh;
 
+import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
@@ -120,7 +121,14 @@ final class AgentConfigs {
                 .backups()
                 .map(backups -> new BackupSecrets(
                         backups.s3().flatMap(_ -> revision.get(SecretNames.BACKUP_ACCESS)),
-                        backups.cipherRevision().flatMap(_ -> revision.get(SecretNames.BACKUP_CIPHER))))
+                        backups.cipherRevision().flatMap(_ -> revision.get(SecretNames.BACKUP_CIPHER)), Optional.of(namedSecrets(profile, backups.options(), revision))))
                 .filter(some -> !some.equals(BackupSecrets.NONE));
     }
+
+private SortedMap<String, Secret> namedSecrets(NodeProfile profile, BackupOptions options, SecretRevisions.View revision) {
+ var named = new TreeMap<String, Secret>();
+ options.secretRevisions().keySet().forEach(name -> revision.get(SecretNames.backup(name)).ifPresent(secret -> named.put(name, secret)));
+ if (options.standbyPort().isPresent()) { named.put(BackupSecrets.SERVER_KEY, secrets.getOrCreate(profile.instance().cluster(), SecretNames.backup(BackupSecrets.SERVER_KEY))); }
+ return named;
+}
 }

@@ -1,5 +1,6 @@
 package io.matriarch.ssh;
 
+import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
@@ -141,6 +142,9 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     SshSession connect(NodeProfile profile) throws SshFailure {
         return routes.connect(profile);
     }
+
+/** For trying backup repositories from the hosts. */
+public RepositoryHosts repositoryHosts() { return new SshRepositoryHosts(this, installation); }
 
     Attachment attachment(SshSession session, NodeProfile profile, Consumer<String> progress) {
         var host = new AgentHost(session, settings, installation, build, profile.instance(), progress);

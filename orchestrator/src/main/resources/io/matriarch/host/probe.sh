@@ -130,6 +130,7 @@ for question in "$@"; do
     subject=${question#*:}
     case ${question%%:*} in
         program) if command -v "$subject" >/dev/null; then say program "$subject"; fi ;;
+        pgbackrest) say version pgbackrest "$(pgbackrest version 2>/dev/null)" ;;
         unit)
             say unit-enabled "$subject" "$(systemctl is-enabled "$subject" 2>/dev/null)"
             say unit-active "$subject" "$(systemctl is-active "$subject" 2>/dev/null)"

@@ -1,5 +1,7 @@
 package io.matriarch.http;
 
+import java.util.concurrent.CompletableFuture;
+import io.matriarch.repository.internal.RepositoryHosts;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -62,6 +64,8 @@ public final class TestApi implements AutoCloseable {
     public final MemorySecrets secrets = new MemorySecrets();
     public volatile boolean ready = true;
     public volatile Instant now = START;
+/** What every host says of a backup repository. */
+public volatile RepositoryHosts.Reply repository = new RepositoryHosts.Reply.Tried(Optional.of("pgBackRest 2.55.1"), Optional.empty(), Optional.empty(), false);
     /** What a backup of the journal consists of. */
     public volatile BackupFile.Source journal = _ -> {};
 
@@ -99,7 +103,7 @@ public final class TestApi implements AutoCloseable {
                                 keys,
                                 new AccessPorts(tokens, AuditLog.EMPTY),
                                 new ApiTls(Optional.of(CA), Optional.empty()),
-                                new FakePlanner()))
+                                new FakePlanner(), Optional.of((_, _, _) -> CompletableFuture.completedStage(repository))))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }

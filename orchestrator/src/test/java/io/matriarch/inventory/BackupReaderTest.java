@@ -1,5 +1,7 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.spec.BackupOptions;
+import java.util.Map;
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertErrors;
 import static io.matriarch.inventory.Inventories.assertNotices;
@@ -125,26 +127,20 @@ class BackupReaderTest {
                         Optional.empty(),
                         Optional.of(bucket),
                         Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))),
-                        Optional.of(1),
-                        Optional.empty()));
+                        Optional.of(1), Optional.empty()).with(BackupOptions.NONE.withRepository(Map.of("block", "y"))));
         assertThat(cluster.backupSecrets())
                 .isEqualTo(new BackupSecrets(
                         Optional.of(new Secret("S3User.Backup")), Optional.of(new Secret("pgBackRest"))));
         assertThat(cluster.spec().toString()).doesNotContain("S3User.Backup", "pgBackRest");
         assertNotices(inventory, Kind.ADJUSTED)
-                .singleElement()
-                .asString()
-                .contains("2.45")
-                .contains("block");
+                .isEmpty();
     }
 
-    @Test
-    void saysWhereNoBackupsAreTakenAllTheSame() {
-        var unknown = accepted(ordersWith("pgbackrest_method: minio"));
-        assertNotices(unknown, Kind.ADJUSTED).singleElement().asString().contains("no backups are taken");
-        var azure = accepted(ordersWith("pgbackrest_method: blue", "pgbackrest_repo: { blue: { type: azure } }"));
-        assertNotices(azure, Kind.ADJUSTED).singleElement().asString().contains("azure", "no backups are taken");
-    }
+@Test void refusesARepositoryThatWouldTakeNoBackups() {
+Inventories.assertError(ordersWith("pgbackrest_method: minio"), "pgbackrest_method", "does not define");
+Inventories.assertError(ordersWith("pgbackrest_method: blue", "pgbackrest_repo: { blue: { type: azure } }"), "requires azure_account, azure_container, azure_key");
+assertThat(backupsWith("pgbackrest_method: minio", "pgbackrest_enabled: false")).isEmpty();
+}
 
     @ParameterizedTest
     @CsvSource(

@@ -1,5 +1,10 @@
 package io.matriarch.agent.postgres;
 
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.Objects;
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.id.ClusterName;
@@ -21,16 +26,11 @@ record BackrestFiles(Home home) {
 
     static final String PROGRAM = "pgbackrest";
 
-    /** Where the distribution has it. */
-    private static final String IN_BUCKET = "/pgbackrest";
+    private static final String PUSH_SCRIPT = "archive-push.sh";
 
-    /**
-     * So much WAL waits for an archive that does not take it; then all that waits is let go, and a new backup is needed. Without that
-     * it would fill the disk, and PostgreSQL would stop.
-     */
-    private static final String MOST_WAITING = "4GiB";
+private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
 
-    Path directory() {
+Path directory() {
         return home.directory().resolve(PROGRAM);
     }
 
@@ -43,97 +43,68 @@ record BackrestFiles(Home home) {
         return directory().resolve("full");
     }
 
-    /** The text of the configuration. It has secrets in it, so it is a file that only its user can read. */
-    String render(ServerSettings settings, BackupSpec backups, Path sockets) {
-        var lines = new ArrayList<String>();
-        lines.add("# Written by Matriarch; changes made here are lost.");
-        lines.add("[global]");
-        repository(settings, backups).forEach((option, value) -> lines.add("repo1-" + option + "=" + value));
-        lines.add("log-path=" + home.logs());
-        // Off by default since 2.53, and errors are read from there.
-        lines.add("log-level-stderr=warn");
-        lines.add("lock-path=" + directory().resolve("lock"));
-        lines.add("spool-path=" + directory().resolve("spool"));
-        lines.add("archive-push-queue-max=" + MOST_WAITING);
-        lines.add("compress-type=lz4");
-        lines.add("start-fast=y");
-        lines.add("");
-        lines.add("[" + stanza(settings) + "]");
-        lines.add("pg1-path=" + home.data());
-        lines.add("pg1-port=" + settings.cluster().port());
-        lines.add("pg1-socket-path=" + sockets);
-        lines.add("pg1-user=" + Configuration.SUPERUSER);
-        return String.join("\n", lines) + "\n";
-    }
+    /** With two repositories each has a file of its own as well, so that a command does not wait for the other. */
+private Path configuration(int repository) { return directory().resolve("repo" + repository + ".conf"); }
 
-    private SequencedMap<String, String> repository(ServerSettings settings, BackupSpec backups) {
-        var secrets = settings.backupSecrets();
-        var options = new LinkedHashMap<String, String>();
-        backups.s3().ifPresent(bucket -> options.putAll(access(bucket, secrets)));
-        options.put(
-                "path",
-                backups.directory()
-                        .orElseGet(() -> backups.s3().isPresent()
-                                ? IN_BUCKET
-                                : home.directory().resolve("backup").toString()));
-        options.put("retention-full-type", backups.retainedByDays() ? "time" : "count");
-        options.put("retention-full", Integer.toString(backups.retainedFull()));
-        backups.bundles().ifPresent(bundles -> {
-            options.put("bundle", "y");
-            bundles.limitBytes().ifPresent(bytes -> options.put("bundle-limit", bytes.toString()));
-            bundles.sizeBytes().ifPresent(bytes -> options.put("bundle-size", bytes.toString()));
-        });
-        if (backups.cipherRevision().isPresent()) {
-            options.put("cipher-type", "aes-256-cbc");
-            secrets.cipher().ifPresent(passphrase -> options.put("cipher-pass", passphrase.value()));
-        }
-        return options;
-    }
+/** Writes all files. They hold secrets, so only PostgreSQL's account can read them. */
+void write(ServerFiles files, ServerSettings settings, BackupSpec backups, Path sockets) throws IOException {
+ var text = text(settings, backups, sockets);
+ files.directory(directory());
+ files.configure(configuration(), text.ofAll());
+ // The script goes by whether repo2.conf exists.
+ if (backups.repositories() == 2) {
+  files.configure(configuration(1), text.of(1));
+  files.configure(configuration(2), text.of(2));
+ } else {
+  Files.deleteIfExists(configuration(2));
+  Files.deleteIfExists(configuration(1));
+ }
+ if (text.isAsynchronous()) { files.configure(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT); } else { Files.deleteIfExists(directory().resolve(PUSH_SCRIPT)); }
+}
 
-    private static SequencedMap<String, String> access(S3Spec bucket, BackupSecrets secrets) {
-        var options = new LinkedHashMap<String, String>();
-        options.put("type", "s3");
-        options.put("s3-endpoint", bucket.endpoint());
-        options.put("s3-region", bucket.region());
-        options.put("s3-bucket", bucket.bucket());
-        options.put("s3-uri-style", bucket.bucketInPath() ? "path" : "host");
-        options.put("s3-key", bucket.accessKey());
-        secrets.access().ifPresent(secret -> options.put("s3-key-secret", secret.value()));
-        bucket.port().ifPresent(port -> options.put("storage-port", port.toString()));
-        bucket.authorities().ifPresent(file -> options.put("storage-ca-file", file));
-        if (!bucket.verified()) {
-            options.put("storage-verify-tls", "n");
-        }
-        return options;
-    }
+/** The text of {@link #configuration()}. */
+String render(ServerSettings settings, BackupSpec backups, Path sockets) { return text(settings, backups, sockets).ofAll(); }
 
-    /** A command of pgBackRest. */
+private BackrestConfiguration text(ServerSettings settings, BackupSpec backups, Path sockets) {
+ return new BackrestConfiguration(home, directory(), settings, backups, sockets, Runtime.getRuntime().availableProcessors());
+}
+
+/** A command that sees only repository 1 or 2, under that number. */
+List<String> commandIn(int repository, ServerSettings settings, String... words) {
+ var hasTwo = settings.cluster().around().backups().filter(backups -> backups.repositories() == 2).isPresent();
+ return command(hasTwo ? configuration(repository) : configuration(), settings.instance().cluster(), words);
+}
+
+/** A command of pgBackRest. */
     List<String> command(ServerSettings settings, String... words) {
         return command(settings.instance().cluster(), words);
     }
 
     /** A command about the backups of another cluster in the same repository. */
-    List<String> command(ClusterName cluster, String... words) {
-        var command = new ArrayList<String>();
+    List<String> command(ClusterName cluster, String... words) { return command(configuration(), cluster, words); }
+
+private static List<String> command(Path configuration, ClusterName cluster, String... words) { var command = new ArrayList<String>();
         command.add(PROGRAM);
-        command.add("--config=" + configuration());
+        command.add("--config=" + configuration);
         command.add("--stanza=" + cluster);
         command.addAll(List.of(words));
         return command;
     }
 
     /**
-     * PostgreSQL's archive_command. Where pgBackRest is missing, or room for more, WAL is let go, for the same reason as above; the agent says
-     * that nothing is archived. An empty file is the placeholder of a skipped timeline ({@link HistoryFiles}): it does not replace a history
-     * that the archive has of that number.
+     * PostgreSQL's archive_command: archive-push.sh, or without asynchronous archiving a plain push. Where pgBackRest or disk space is
+     * missing, WAL is dropped so that PostgreSQL keeps running, and the agent reports it. An empty file is the placeholder of a skipped
+     * timeline ({@link HistoryFiles}): it does not replace a history that the archive has of that number.
      */
-    String archiveCommand(ServerSettings settings) {
-        var program = "%s --config=%s --stanza=%s".formatted(PROGRAM, quoted(configuration()), stanza(settings));
-        return ("if command -v %1$s >/dev/null && [ ! -e %2$s ]; then"
-                        + " if [ ! -s \"%%p\" ] && %3$s archive-get %%f %4$s; then exit 0; fi;"
-                        + " exec %3$s archive-push \"%%p\"; fi")
-                .formatted(PROGRAM, quoted(full()), program, quoted(directory().resolve("probed-history")));
-    }
+String archiveCommand(ServerSettings settings) {
+ var program = "%s --config=\"$d/pgbackrest.conf\" --stanza=%s".formatted(PROGRAM, stanza(settings));
+ return String.join("; ", "d=" + quoted(directory()),
+  "command -v %s >/dev/null || exit 0".formatted(PROGRAM),
+  "[ ! -s \"$d/%1$s\" ] || exec sh \"$d/%1$s\" %2$s \"%%p\"".formatted(PUSH_SCRIPT, stanza(settings)),
+  "[ ! -e \"$d/full\" ] || exit 0",
+  "if [ ! -s \"%%p\" ] && %s archive-get %%f \"$d/probed-history\"; then exit 0; fi".formatted(program),
+  "exec %s archive-push \"%%p\"".formatted(program));
+}
 
     /**
      * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
@@ -151,4 +122,8 @@ record BackrestFiles(Home home) {
     private static String stanza(ServerSettings settings) {
         return settings.instance().cluster().value();
     }
+
+private static String resource(String name) {
+ try (var in = Objects.requireNonNull(BackrestFiles.class.getResourceAsStream(name), name)) { return new String(in.readAllBytes(), StandardCharsets.UTF_8); } catch (IOException unreadable) { throw new UncheckedIOException(unreadable); }
+}
 }

@@ -213,8 +213,7 @@ final class Installation {
     private void configureBackups(ServerSettings settings, Path sockets) throws IOException {
         var backups = settings.cluster().around().backups();
         if (backups.isPresent()) {
-            files.directory(backrest.directory());
-            files.configure(backrest.configuration(), backrest.render(settings, backups.get(), sockets));
+            backrest.write(files, settings, backups.get(), sockets);
         }
     }
 

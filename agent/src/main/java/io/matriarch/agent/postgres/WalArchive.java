@@ -24,7 +24,7 @@ record WalArchive(Commands commands, BackrestFiles backrest) {
         var copy = backrest.directory().resolve("probed-segment");
         try {
             var words = backrest.command(settings, "--log-level-console=off", "archive-get", segment, copy.toString());
-            var bucket = backups.get().s3().isPresent();
+            var bucket = backups.get().isRemote(1) || backups.get().isRemote(2);
             return switch (commands.run(words, PATIENCE)) {
                 case Commands.Ran.Exited exited -> exited.succeeded() || (bucket && exited.code() != NOT_FOUND);
                 case Commands.Ran.TimedOut _ -> bucket;

@@ -19,9 +19,9 @@ public final class Entourage {
         if (situation.retired()) {
             return List.of();
         }
-        var balancerAndExporter =
-                Stream.of(Haproxy.of(situation), PostgresExporter.of(situation)).flatMap(Optional::stream);
-        return Stream.concat(balancerAndExporter, Pgbouncer.of(situation, preparedStatements).stream())
+        var others =
+                Stream.of(Haproxy.of(situation), PostgresExporter.of(situation), BackupServer.of(situation)).flatMap(Optional::stream);
+        return Stream.concat(others, Pgbouncer.of(situation, preparedStatements).stream())
                 .toList();
     }
 }

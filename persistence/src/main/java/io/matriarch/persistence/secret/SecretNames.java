@@ -26,7 +26,10 @@ public final class SecretNames {
         return "configuration/" + instance.value();
     }
 
-    /** The password of a role. */
+    /** Another secret of its backups, such as {@code repo2-azure-key}. */
+public static String backup(String name) { return "backup/" + name; }
+
+/** The password of a role. */
     public static String of(RoleName role) {
         return "role/" + role.value();
     }

@@ -1,5 +1,8 @@
 package io.matriarch.protocol.agent;
 
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
@@ -8,11 +11,21 @@ import java.util.Optional;
  *
  * @param access secret of the access key to its bucket
  * @param cipher passphrase, where it is encrypted
+ * @param more the other secret options by their full names, such as {@code repo2-azure-key}, and {@link #SERVER_KEY}
  */
 public record BackupSecrets(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Secret> access,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Secret> cipher) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Secret> cipher, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> more) {
+
+    /** The name of the secret by which members authenticate each other for a backup from a standby. */
+    public static final String SERVER_KEY = "server-key";
 
     /** Of a repository that is open to the node's own account. */
     public static final BackupSecrets NONE = new BackupSecrets(Optional.empty(), Optional.empty());
+
+public BackupSecrets { more = more.filter(some -> !some.isEmpty()).map(some -> Collections.unmodifiableSortedMap(new TreeMap<>(some))); }
+
+public BackupSecrets(Optional<Secret> access, Optional<Secret> cipher) { this(access, cipher, Optional.empty()); }
+
+public SortedMap<String, Secret> byName() { return more.orElseGet(Collections::emptySortedMap); }
 }

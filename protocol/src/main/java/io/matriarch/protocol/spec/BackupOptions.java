@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 /**
- * The optional settings of a {@link BackupSpec}. Options have pgBackRest's names, those of a repository without {@code repoN-}.
+ * The optional settings of a {@link BackupSpec}. Options have pgBackRest's names, those of a repository without {@code repoN-}. The values of
+ * an option that is given several times are separated by line feeds.
  *
  * @param archiveTimeout within which a commit is in the repository; zero turns the limit off
  * @param global options of pgBackRest that belong to no repository, such as {@code process-max}
@@ -21,6 +22,8 @@ import java.util.TreeMap;
 public record BackupOptions(Optional<Duration> archiveTimeout, DrillSpec drills, SortedMap<String, String> global, SortedMap<String, String> repository, SortedMap<String, String> second, SortedMap<String, Integer> secretRevisions) {
 
     public static final Duration DEFAULT_ARCHIVE_TIMEOUT = Duration.ofMinutes(5);
+
+public static final int DEFAULT_SERVER_PORT = 8432;
 
     public static final BackupOptions NONE = new BackupOptions(Optional.empty(), DrillSpec.NONE, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
@@ -55,4 +58,14 @@ public record BackupOptions(Optional<Duration> archiveTimeout, DrillSpec drills,
     public BackupOptions withSecretRevisions(Map<String, Integer> other) {
         return new BackupOptions(archiveTimeout, drills, global, repository, second, new TreeMap<>(other));
     }
+
+/** The port of pgBackRest's TLS server on each member; empty unless backups are taken from a standby. */
+public Optional<Integer> standbyPort() {
+ return "y".equals(global.get("backup-standby")) ? Optional.of(number("tls-server-port").orElse(DEFAULT_SERVER_PORT)) : Optional.empty();
+}
+
+/** Of a backup or a restore; empty where the host's cores decide. */
+public Optional<Integer> processes() { return number("process-max"); }
+
+private Optional<Integer> number(String option) { return Optional.ofNullable(global.get(option)).map(Integer::valueOf); }
 }

@@ -1,0 +1,112 @@
+#!/bin/sh
+# Written by Matriarch; changes made here are lost. PostgreSQL runs it in the data directory: archive-push.sh STANZA FILE
+# Each repository has its own spool and its own pgBackRest process. FILE.ok in a spool means that the repository has FILE.
+# shellcheck disable=SC3013 # dash, bash and BusyBox have test -nt
+set -u
+directory=${0%/*} stanza=$1 wal=${2%/*} file=${2##*/}
+status=$wal/archive_status
+
+use() { # REPOSITORY
+    config=$directory/repo$1.conf
+    [ -e "$directory/repo2.conf" ] || config=$directory/pgbackrest.conf
+    spool=$directory/spool/$1/archive/$stanza/out
+    locks=$directory/lock/$1
+}
+
+backrest() { pgbackrest --config="$config" --stanza="$stanza" "$@"; }
+
+# An older mark is of another repository, or of a file of the same name in an earlier data directory.
+has() { # FILE
+    if [ "$status/$1.ready" -nt "$spool/$1.ok" ] || [ "$config" -nt "$spool/$1.ok" ]; then
+        [ ! -e "$spool/$1.ok" ] || rm -f "$spool/$1.ok"
+    fi
+    [ -e "$spool/$1.ok" ]
+}
+
+# An empty file stands for a skipped timeline, and must not replace the history that the archive has of that number.
+push_now() { # FILE
+    if [ -s "$wal/$1" ] || ! backrest archive-get "$1" "$spool/probed-history"; then
+        backrest --no-archive-async archive-push "$wal/$1" || return
+    fi
+    touch "$spool/$1.ok" || true
+}
+
+# Before any asynchronous push, which takes every ready file without a mark.
+push_histories() {
+    for ready in "$status"/*.history.ready; do
+        name=${ready##*/}
+        [ ! -e "$ready" ] || has "${name%.ready}" || push_now "${name%.ready}" || return
+    done
+}
+
+is_backlogged() {
+    set -- "$status"/*.ready
+    [ $# -le 1 ] || return 0
+    set -- "$locks"/*.lock
+    [ -e "$1" ]
+}
+
+# The agent creates "full" when a repository would fill a disk of PostgreSQL's.
+is_suspended() {
+    [ -e "$directory/full" ] || return 1
+    [ -e "$directory/repo2.conf" ] || return 0
+    ! grep -q '^repo.-type=' "$config" || return 1
+    device=$(stat -L -c %d "$(sed -n 's/^repo.-path=//p' "$config")") || return 0
+    stat -L -c %d . "$wal" | grep -qx "$device"
+}
+
+# A single file is pushed directly: the asynchronous process is polled for, which would lengthen every shutdown.
+push() { # REPOSITORY
+    use "$1"
+    ! is_suspended || return 0
+    if ! { [ -d "$spool" ] || mkdir -p "$spool"; }; then
+        push_now "$file"
+    elif has "$file" || is_backlogged; then
+        push_histories && backrest archive-push "$wal/$file"
+    else
+        push_now "$file"
+    fi
+}
+
+# PostgreSQL offers no further file until both repositories have this one. The one that has it gets the rest meanwhile.
+push_ahead() {
+    for repository in 1 2; do
+        use "$repository"
+        if is_suspended || ! has "$file" || ! push_histories; then continue; fi
+        for ready in "$status"/*.ready; do
+            name=${ready##*/}
+            if [ -e "$ready" ] && ! has "${name%.ready}"; then
+                backrest --archive-timeout=1 --archive-push-queue-max=1PiB archive-push "$wal/${name%.ready}"
+                break
+            fi
+        done
+    done
+} >/dev/null 2>&1
+
+keep_pushing_ahead() {
+    trap exit TERM
+    while kill -0 $$; do
+        (cd / && exec sleep 1) &
+        wait $!
+        push_ahead
+    done
+} >/dev/null 2>&1
+
+if [ -e "$directory/repo2.conf" ]; then
+    keep_pushing_ahead &
+    ahead=$!
+    push 2 &
+    second=$!
+    push 1
+    code=$?
+    wait "$second" || code=$?
+    kill "$ahead"
+    wait "$ahead"
+    [ "$code" -eq 0 ] || push_ahead
+else
+    push 1
+    code=$?
+fi
+# The agent may offer the file again, for instance after it was dropped from a full queue.
+[ "$code" -ne 0 ] || rm -f "$directory"/spool/[12]/archive/"$stanza/out/$file.ok"
+exit "$code"

@@ -1,0 +1,62 @@
+#!/bin/sh
+# Tries a backup repository with the pgBackRest configuration on stdin. Arguments: INSTANCE_DIRECTORY STANZA read|write
+# Answers are lines "key value".
+set -u
+umask 077
+home=$1 stanza=$2 mode=$3
+scratch=$(mktemp -d) || exit
+trap 'rm -rf "$scratch"' EXIT
+trap 'exit 1' HUP INT PIPE TERM
+cd "$scratch" && cat >config || exit
+
+backrest() {
+    timeout 15 pgbackrest --config="$scratch/config" --io-timeout=3 --log-level-console=off --log-level-stderr=error \
+        --log-level-file=off --no-log-timestamp "$@" 2>errors
+}
+fail() { # EXIT_CODE
+    if [ "$1" -eq 124 ]; then echo "error no answer within 15 s"; else echo "error $(head -n 3 errors | tr '\n' ' ')"; fi
+    exit 0
+}
+parameter() { # NAME
+    cat "$data/postgresql.conf" "$data/postgresql.auto.conf" 2>/dev/null | sed -n "s/^$1 = '\(.*\)'$/\1/p" | tail -n 1
+}
+
+data=$(readlink "$home/pgdata") || data=$home/data
+case $(parameter archive_mode):$(parameter archive_command) in
+    :* | off:* | *: | *:true | *:/bin/true | *:/usr/bin/true) ;;
+    *) echo archives ;;
+esac
+
+command -v pgbackrest >/dev/null || exit 0
+echo "version $(pgbackrest version)"
+
+if grep -Eq '^repo1-type=(s3|azure|gcs|sftp)$' config; then
+    remote=yes
+else
+    remote=
+    grep -q '^repo1-path=' config || printf 'repo1-path=%s/backup\n' "$home" >>config
+    path=$(sed -n 's/^repo1-path=//p' config)
+    for directory in "$path/archive/$stanza" "$path/backup/$stanza"; do
+        while [ ! -e "$directory" ]; do directory=$(dirname "$directory"); done
+        if ! { [ -d "$directory" ] && [ -w "$directory" ] && [ -x "$directory" ]; }; then
+            echo "error $(id -un) cannot write to $directory"
+            exit 0
+        fi
+    done
+fi
+
+backrest --stanza="$stanza" --output=json info >stanza.json || fail $?
+echo "info $(tr -d '\n' <stanza.json | sed 's/"backup":\[.*\],"cipher"/"cipher"/')"
+! grep -q '"code":99' stanza.json || exit 0
+
+# A command checks only its own options. These two fail in any case, and with 27 or 31 to 37 because of an option.
+for command in backup archive-push; do
+    backrest --stanza=matriarch.probe --pg1-path="$scratch/none" --lock-path="$scratch" "$command"
+    case $? in 27 | 3[1-7]) fail 1 ;; esac
+done
+
+if [ "$remote" ] && [ "$mode" = write ]; then
+    echo probe | backrest repo-put "matriarch-probe-${home##*/}" || fail $?
+    backrest repo-rm "matriarch-probe-${home##*/}"
+fi
+exit 0
