@@ -108,6 +108,27 @@ groups:
           summary: "{{ $labels.cls }} has no recent backup, or its WAL is not archived"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
 
+      - alert: ArchiveGap
+        expr: max by (cls) (matriarch_risk_findings{about="archive-gap"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The WAL archive of {{ $labels.cls }} has a gap"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: DrillFailed
+        expr: max by (cls) (matriarch_risk_findings{about="drill"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The last restore drill of {{ $labels.cls }} failed, or one is overdue"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: PagesDamaged
+        expr: max by (cls) (matriarch_risk_findings{about="pages"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A member of {{ $labels.cls }} has damaged pages"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
       - alert: OrchestratorDown
         expr: up{job="matriarch"} == 0
         for: 1m

@@ -134,6 +134,7 @@ export interface Risk {
   rto_seconds?: number;
   rpo_bytes?: number;
   findings: { code: string; severity: "critical" | "warning"; message: string }[];
+  last_proof?: { at: string; age_seconds: number; backup: string; bytes: number; restore_seconds: number };
 }
 
 export interface Fact {

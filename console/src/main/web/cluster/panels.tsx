@@ -1,9 +1,9 @@
 import { useRef, useState } from "react";
 import { clusterPath } from "../api/client";
 import { type Resource, useResource } from "../api/resource";
-import type { Backup, Cluster, InstanceDetails, Service } from "../api/types";
+import type { Backup, Cluster, InstanceDetails, Risk, Service } from "../api/types";
 import { Badge, Card, Loaded, Notice, Table } from "../parts/common";
-import { bytes, dateTime } from "../parts/format";
+import { bytes, dateTime, seconds } from "../parts/format";
 import { connectionString } from "./connection";
 
 export function Services({ cluster, database }: { cluster: Cluster; database?: { name: string; owner?: string } }) {
@@ -133,11 +133,26 @@ export function PendingRestarts({ details }: { details: Resource<InstanceDetails
   );
 }
 
+function LastProof({ cluster }: { cluster: Cluster }) {
+  const risk = useResource<Risk>(clusterPath(cluster.name, "/risk"), { everyMs: 10_000 }).data;
+  if (risk === undefined || risk.level === "unknown") return null;
+  const proof = risk.last_proof;
+  return proof === undefined ? (
+    <p className="muted">No restore drill has passed yet.</p>
+  ) : (
+    <p>
+      Last passed drill: {dateTime(proof.at)}, {seconds(proof.age_seconds)} ago. Backup {proof.backup} (
+      {bytes(proof.bytes)}) was restored in {seconds(proof.restore_seconds)}.
+    </p>
+  );
+}
+
 export function Backups({ cluster }: { cluster: Cluster }) {
   const path = clusterPath(cluster.name, "/backups");
   const backups = useResource<Backup[]>(path, { everyMs: 10_000, version: cluster.sequence });
   return (
     <Card title="Backups">
+      <LastProof cluster={cluster} />
       <Loaded from={backups}>
         {(all) =>
           all.length === 0 ? (

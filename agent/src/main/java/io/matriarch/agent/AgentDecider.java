@@ -81,6 +81,7 @@ public final class AgentDecider {
             case Input.Supplied() -> ServerTasks.requestReconfigure(turn);
             case Input.Heard(var byEtcd) -> Reporting.publishEnded(turn, byEtcd);
             case Input.ArchiveSeen(var id, var report) -> Archiving.seen(turn, id, report);
+            case Input.IntegritySeen(var report) -> Archiving.seen(turn, report);
             case Input.BackedUp(var id, var outcome) -> Archiving.ended(turn, id, outcome);
             case Input.Tick() -> {}
         }

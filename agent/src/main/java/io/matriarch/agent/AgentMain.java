@@ -11,6 +11,7 @@ import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.sidecar.AddressKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
 import io.matriarch.agent.sidecar.SidecarKeeper;
@@ -183,11 +184,12 @@ public final class AgentMain {
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             server.certify();
+            var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
                     config,
                     files,
                     server,
-                    new Backrest(home, account, ticker),
+                    backups,
                     lease,
                     admission,
                     guardian,
@@ -213,6 +215,7 @@ public final class AgentMain {
             if (end == AgentLoop.End.RETIRED && !signalled.get()) {
                 // The instance has left its cluster.
                 files.disableStartAtBoot();
+                backups.integrity().ifPresent(IntegrityWork::dropAll);
             }
             return switch (end) {
                 case RETIRED -> DONE;

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
@@ -111,6 +112,10 @@ final class AgentProcess {
         var orchestrators = new CompletableFuture<ControlServer>();
         var upgrades = new UpgradeWorker(
                 server.upgrade(), message -> orchestrators.join().tell(message));
+        var integrity = backups.integrity()
+                .map(work -> new IntegrityLink(
+                        work, config, (channel, message) -> orchestrators.join().send(channel, message)));
+        integrity.ifPresent(link -> link.start(inputs::add));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
@@ -118,6 +123,7 @@ final class AgentProcess {
                 var control = ControlServer.start(socket, welcome(), input -> {
                     beginHttps(input, port);
                     calls.hear(input);
+                    integrity.ifPresent(link -> link.hear(input));
                     if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
                         upgrades.receive(message);
                     } else {
@@ -146,6 +152,7 @@ final class AgentProcess {
                         admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
                         around.consider(state, ticker.nanos());
                         upgrades.consider(state);
+                        integrity.ifPresent(link -> link.consider(state));
                     },
                     own -> decider.ifPresent(thread -> thread.reported(own)));
             var seed = clock.instant().toEpochMilli() ^ config.instance().hashCode();
@@ -159,6 +166,7 @@ final class AgentProcess {
             return loop.run();
         } finally {
             decider.ifPresent(DeciderThread::close);
+            backups.integrity().ifPresent(IntegrityWork::stop);
             files.withdraw(socket);
         }
     }

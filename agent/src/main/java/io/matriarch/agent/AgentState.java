@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
 import java.time.Duration;
@@ -395,7 +396,8 @@ public record AgentState(
             Optional<Long> looking,
             long lookedNanos,
             boolean led,
-            Optional<ArchiveReport> seen) {
+            Optional<ArchiveReport> seen,
+            IntegrityReport integrity) {
 
         /** What is done with the repository. */
         sealed interface Job {
@@ -429,29 +431,33 @@ public record AgentState(
         }
 
         static Archive unseen(long now) {
-            return new Archive(Optional.empty(), Optional.empty(), now, false, Optional.empty());
+            return new Archive(Optional.empty(), Optional.empty(), now, false, Optional.empty(), IntegrityReport.NONE);
         }
 
         Archive ordered(Ordered next) {
-            return new Archive(Optional.of(next), looking, lookedNanos, led, seen);
+            return new Archive(Optional.of(next), looking, lookedNanos, led, seen, integrity);
         }
 
         /** The job has ended; what the repository holds is to be seen soon. */
         Archive over() {
-            return new Archive(Optional.empty(), looking, lookedNanos, false, seen);
+            return new Archive(Optional.empty(), looking, lookedNanos, false, seen, integrity);
         }
 
         Archive looking(long id, boolean leads, long now) {
-            return new Archive(job, Optional.of(id), now, leads, seen);
+            return new Archive(job, Optional.of(id), now, leads, seen, integrity);
         }
 
         Archive seen(ArchiveReport report) {
-            return new Archive(job, Optional.empty(), lookedNanos, led, Optional.of(report));
+            return new Archive(job, Optional.empty(), lookedNanos, led, Optional.of(report), integrity);
+        }
+
+        Archive with(IntegrityReport report) {
+            return new Archive(job, looking, lookedNanos, led, seen, report);
         }
 
         /** There is no repository any more. */
         Archive forgotten() {
-            return seen.isEmpty() ? this : new Archive(job, looking, lookedNanos, false, Optional.empty());
+            return seen.isEmpty() ? this : new Archive(job, looking, lookedNanos, false, Optional.empty(), integrity);
         }
     }
 

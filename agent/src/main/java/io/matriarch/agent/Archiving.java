@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,6 +118,10 @@ final class Archiving {
         if (turn.archive.looking().filter(looking -> looking == id).isPresent()) {
             turn.archive = turn.archive.seen(report);
         }
+    }
+
+    static void seen(Turn turn, IntegrityReport report) {
+        turn.archive = turn.archive.with(report);
     }
 
     static void progressed(Turn turn, long id, Progress progress) {

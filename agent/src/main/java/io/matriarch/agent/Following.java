@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,6 +43,12 @@ final class Following {
     static void pursue(Turn turn, Optional<SystemIdentifier> system, boolean leaderReady, Upstream leader) {
         if (turn.server.isUp() && turn.server.mayWrite()) {
             turn.serve(turn.giveWay());
+        } else if (leaderReady && hasReplacedSystem(turn)) {
+            if (turn.server.isUp()) {
+                turn.serve(turn.stop());
+            } else {
+                copy(turn, leader);
+            }
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
             turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
@@ -49,6 +56,18 @@ final class Following {
                 && (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader))) {
             rejoin(turn, leaderReady, leader);
         }
+    }
+
+    /** Whether its data are of the major version that a restore has given up. */
+    static boolean hasReplacedSystem(Turn turn) {
+        return turn.pledge.assignment().orElse(null) instanceof Follow follow
+                && follow.history()
+                        .flatMap(RecordedHistory::replaces)
+                        .filter(system -> turn.server
+                                .data()
+                                .filter(data -> data.system().equals(system))
+                                .isPresent())
+                        .isPresent();
     }
 
     private static void rejoin(Turn turn, boolean leaderReady, Upstream leader) {

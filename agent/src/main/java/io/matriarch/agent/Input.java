@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.IntegrityReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,6 +53,9 @@ public sealed interface Input {
 
     /** The repository of backups was looked at. */
     record ArchiveSeen(long id, ArchiveReport report) implements Input {}
+
+    /** Damaged pages, gaps in the archive or the jobs have changed. */
+    record IntegritySeen(IntegrityReport report) implements Input {}
 
     /** A backup has ended. */
     record BackedUp(long id, Outcome outcome) implements Input {}

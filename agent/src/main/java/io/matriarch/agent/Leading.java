@@ -20,7 +20,9 @@ final class Leading {
     private Leading() {}
 
     static void pursue(Turn turn, Lead goal) {
-        if (goal.system().filter(turn.server::isForeignTo).isPresent()) {
+        // A backup from before a major upgrade has another system identifier.
+        if (goal.restored().isEmpty()
+                && goal.system().filter(turn.server::isForeignTo).isPresent()) {
             turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
         } else if (isOfAnotherTime(turn, goal)) {

@@ -46,6 +46,8 @@ final class Orders {
             case ToAgent.Reload() -> ServerTasks.requestReconfigure(turn);
             // The shell hands it to the UpgradeWorker.
             case ToAgent.Upgrade _ -> {}
+            // The shell hands them to the IntegrityLink.
+            case ToAgent.Jobs _, ToAgent.ReadCatalog _ -> {}
             case ToAgent.RequestReport() -> Reporting.requested(turn);
             case ToAgent.FindDrift(var question) -> turn.act(new Action.FindDrift(channel, question));
             case ToAgent.Retire(var onlyIfIdle) -> {

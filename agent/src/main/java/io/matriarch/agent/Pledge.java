@@ -115,6 +115,6 @@ public record Pledge(
                 lease,
                 outcomes,
                 abstains,
-                new StorageReport(Optional.empty(), kept, false, rebuilds).unlessEmpty());
+                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty()).unlessEmpty());
     }
 }

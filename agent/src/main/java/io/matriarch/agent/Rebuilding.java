@@ -78,6 +78,9 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
             case DataDirectory.Unusable _ ->
                 Optional.of(new WalStorage.Discard.Known(
                         Optional.empty(), Optional.of("the old directory is moved aside and kept")));
+            case DataDirectory.Present _
+            when Following.hasReplacedSystem(turn) ->
+                Optional.of(new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
             case DataDirectory.Present _ -> turn.server.storage().rebuild().discard;
         };
         if (known.isEmpty()) {
@@ -127,6 +130,8 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
         return switch (turn.server.directory().orElseThrow()) {
             case DataDirectory.Absent _ -> "there is no data directory";
             case DataDirectory.Unusable(var why) -> "the data directory is unusable: " + why;
+            case DataDirectory.Present _
+            when Following.hasReplacedSystem(turn) -> "the cluster was restored to another major version";
             case DataDirectory.Present _ when discard.unreadable().isPresent() -> "its WAL is damaged";
             case DataDirectory.Present _ when turn.repair.fit().orElse(null) instanceof Fit.WalRemoved(var why) -> why;
             case DataDirectory.Present _ ->

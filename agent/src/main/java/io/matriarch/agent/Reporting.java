@@ -262,7 +262,8 @@ final class Reporting {
                                 WalIntegrity.damage(turn),
                                 turn.pledge.stored().kept(),
                                 ReplayGate.advances(turn),
-                                turn.saved.stored().rebuilds())
+                                turn.saved.stored().rebuilds(),
+                                turn.archive.integrity().unlessEmpty())
                         .unlessEmpty());
     }
 

@@ -130,7 +130,8 @@ class StorageGuardsTest {
     void startsNoCopyFromBeforeItsPromotion() {
         var world = new AgentWorld()
                 .stopped(directory(true, false))
-                .told(lead(2).continuing(Optional.of(new RecordedHistory(new Timeline(2), Optional.of(new Lsn(2000))))))
+                .told(lead(2).continuing(Optional.of(
+                        new RecordedHistory(new Timeline(2), Optional.of(new Lsn(2000)), Optional.empty()))))
                 .runs(Duration.ofSeconds(10));
 
         assertThat(world.works()).isEmpty();

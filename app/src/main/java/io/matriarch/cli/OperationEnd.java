@@ -1,8 +1,10 @@
 package io.matriarch.cli;
 
 import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -32,6 +34,8 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEnded;
+import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
@@ -41,6 +45,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -61,6 +66,7 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
 
@@ -133,6 +139,8 @@ sealed interface OperationEnd {
             case InstanceLost e -> Optional.empty();
             case InstanceHealthChanged e -> Optional.empty();
             case InstanceRebuildStarted _, InstanceRebuildRefused _ -> Optional.empty();
+            case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, PageDamageChanged _, SystemRestored _ ->
+                Optional.empty();
             case InstanceRedeclared e -> Optional.empty();
             case InstanceRemoved e -> Optional.empty();
             case InstanceTaskStarted e -> Optional.empty();

@@ -2,13 +2,17 @@ package io.matriarch.cli;
 
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.RestoreRequest;
+import io.matriarch.http.wire.internal.RestorePlanBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.text.Amounts;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,6 +33,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch restore pg-test --time '2026-01-02 03:04:05+00'",
+            "  matriarch restore pg-test --time '2026-01-02 03:04:05+00' --dry-run",
             "  matriarch restore pg-test --name before-the-migration",
             "  matriarch restore pg-test --xid 4711 --exclusive",
             "  matriarch restore pg-test --latest --timeline 3",
@@ -101,7 +106,10 @@ final class RestoreCommand extends OperationCommand {
             description = "Backup to restore, see matriarch backups (default: the latest before the target).")
     private @Nullable String backup;
 
-    @Option(names = "--timeline", paramLabel = "NUMBER", description = "Recovery target timeline (default: latest).")
+    @Option(
+            names = "--timeline",
+            paramLabel = "NUMBER",
+            description = "Recovery target timeline (default: the one that was live at --time, else the current one).")
     private @Nullable Integer timeline;
 
     @Option(names = "--exclusive", description = "Stop just before the target time, LSN or transaction.")
@@ -111,8 +119,17 @@ final class RestoreCommand extends OperationCommand {
             names = "--instance",
             paramLabel = "INSTANCE",
             description =
-                    "Instance to restore on; it becomes the primary (default: the current primary, if it has backups).")
+                    "Instance to restore on; it becomes the primary (default: one that can read the backup, the primary first).")
     private @Nullable InstanceId instance;
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show host, backup, timeline, what would be discarded and the expected time. Exits with 1 if the restore would be refused.")
+    private boolean dryRun;
+
+    @Mixin
+    private final OutputOption format = new OutputOption();
 
     RestoreCommand(Shell shell) {
         super(shell);
@@ -129,14 +146,45 @@ final class RestoreCommand extends OperationCommand {
     }
 
     @Override
+    Optional<MaintenanceOutput> output() {
+        return Optional.of(new MaintenanceOutput(shell(), cluster, format.isJson(), false, ""));
+    }
+
+    @Override
+    boolean previews(ServerClient server) {
+        if (dryRun) {
+            var plan = server.post(Paths.restore(cluster) + "/plan", request(), RestorePlanBody.class);
+            plan.warnings().forEach(warning -> shell().warn("matriarch: warning: " + warning));
+            format.show(shell(), plan, () -> lines(plan).forEach(shell()::say));
+        }
+        return dryRun;
+    }
+
+    private static List<String> lines(RestorePlanBody plan) {
+        return List.of(
+                "dry run: would restore %s to %s".formatted(plan.cluster(), plan.target()),
+                "  Host      %s, which is the primary afterwards".formatted(plan.instance()),
+                "  Backup    %s in %s: %s, PostgreSQL %d"
+                        .formatted(plan.backup(), plan.repository(), Amounts.bytes(plan.bytes()), plan.majorVersion()),
+                "  Timeline  %d, with about %s of WAL to replay"
+                        .formatted(plan.timeline(), Amounts.bytes(plan.walBytes())),
+                "  Discards  " + plan.discards(),
+                "  Expected  about %s, by %s"
+                        .formatted(Amounts.duration(Duration.ofSeconds(plan.expectedSeconds())), plan.estimatedFrom()));
+    }
+
+    @Override
     AnswerBody begin(ServerClient server) {
-        var body = new RestoreRequest(
+        return server.post(Paths.restore(cluster), request(), AnswerBody.class);
+    }
+
+    private RestoreRequest request() {
+        return new RestoreRequest(
                 target.kind(),
                 target.value(),
                 Optional.ofNullable(backup),
                 Optional.ofNullable(timeline),
                 exclusive ? Optional.of(true) : Optional.empty(),
                 Optional.ofNullable(instance).map(InstanceId::value));
-        return server.post(Paths.restore(cluster), body, AnswerBody.class);
     }
 }

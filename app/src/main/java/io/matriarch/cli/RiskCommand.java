@@ -80,6 +80,15 @@ final class RiskCommand extends ClientCommand {
         risk.findings()
                 .forEach(finding ->
                         lines.add("  %s (%s): %s".formatted(finding.severity(), finding.code(), finding.message())));
+        risk.lastProof()
+                .ifPresent(proof ->
+                        lines.add("  last passed drill: %s ago; backup %s (%s) and %s of WAL were restored in %s"
+                                .formatted(
+                                        Amounts.duration(proof.ageSeconds()),
+                                        proof.backup(),
+                                        Amounts.bytes(proof.bytes()),
+                                        Amounts.bytes(proof.walBytes()),
+                                        Amounts.duration(proof.restoreSeconds()))));
         risk.primary().ifPresent(primary -> {
             lines.add("");
             lines.add("If the host of %s were lost now:".formatted(primary));

@@ -67,7 +67,7 @@ public final class Assignments {
                     .continuing(promotion());
         }
         var plainly = follow(leader.epoch(), leader.instance(), true)
-                .keeping(history().filter(_ -> !mayPredateRestore(leader, id)));
+                .keeping(replacement(leader, id).or(() -> history().filter(_ -> !mayPredateRestore(leader, id))));
         var relayed = Relays.of(state, id)
                 .or(() -> state.instance(leader.instance()).filter(_ -> state.isStandby()))
                 .map(relay -> plainly.by(relay(relay)))
@@ -77,11 +77,17 @@ public final class Assignments {
                 .orElse(relayed);
     }
 
+    private Optional<RecordedHistory> replacement(Leadership leader, InstanceId id) {
+        return state.instance(id)
+                .flatMap(instance -> instance.integrityOrNone().outdatedSystem())
+                .map(system -> new RecordedHistory(leader.timeline(), leader.begins(), Optional.of(system)));
+    }
+
     /** A standby cluster follows the history of its upstream, wherever that goes. */
     private Optional<RecordedHistory> history() {
         return state.leader()
                 .filter(_ -> !state.isStandby())
-                .map(leader -> new RecordedHistory(leader.timeline(), leader.begins()));
+                .map(leader -> new RecordedHistory(leader.timeline(), leader.begins(), Optional.empty()));
     }
 
     /** A major upgrade records its primary's timeline before that is promoted, and stays in the state until it has been. */

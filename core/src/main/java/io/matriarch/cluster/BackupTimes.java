@@ -20,7 +20,7 @@ import java.util.Optional;
 final class BackupTimes {
 
     /** Clients and standbys come back first. */
-    private static final Duration SETTLED = Duration.ofSeconds(30);
+    static final Duration SETTLED = Duration.ofSeconds(30);
 
     /** When it came to nothing. */
     private static final Duration AGAIN = Duration.ofHours(1);
@@ -72,8 +72,8 @@ final class BackupTimes {
         if (archive.goesOnFrom().isPresent()) {
             return Optional.of(BackupType.INCR);
         }
-        var goesOn = declared.s3().isPresent()
-                || !archive.backups().getLast().endedAt().isBefore(ledSince);
+        var goesOn =
+                declared.isRemote() || !archive.backups().getLast().endedAt().isBefore(ledSince);
         return goesOn ? Optional.empty() : Optional.of(BackupType.INCR);
     }
 }

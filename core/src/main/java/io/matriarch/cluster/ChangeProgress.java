@@ -208,7 +208,14 @@ final class ChangeProgress {
     private Reaction onFailover(LeadershipChange.Failover change) {
         var leads = timelineUnder(change, change.to());
         if (leads.isPresent()) {
-            return Reaction.of(FirstWrite.promoted(state, seen, change, leads.get(), now));
+            var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
+            if (!RestoreProgress.changesSystem(state, seen, change)) {
+                return Reaction.of(promoted);
+            }
+            var system = RestoreProgress.systemRestored(seen, change, now);
+            if (system.isPresent()) {
+                return Reaction.of(system.get(), promoted);
+            }
         }
         var back = replaced(change).filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader, change));
         return revocationOverrun(change)

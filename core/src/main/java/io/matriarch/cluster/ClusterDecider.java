@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
@@ -90,10 +91,13 @@ public final class ClusterDecider {
         if (target.isPresent() && state.instance(target.get()).isEmpty()) {
             return refused(new Refusal.NoSuchInstance(state.name(), target.get()));
         }
+        var context = new DecisionContext(state, seen, now, ids);
         return CommandAdmission.decide(
-                new DecisionContext(state, seen, now, ids),
+                context,
                 command,
-                target.stream().toList(),
+                command instanceof ClusterCommand.StartJob job
+                        ? new JobDecider(context, job).targets()
+                        : target.stream().toList(),
                 () -> Pausing.guarded(state, command, decide(command)));
     }
 
@@ -105,6 +109,7 @@ public final class ClusterDecider {
             case ClusterCommand.Reinit c -> Optional.of(c.instance());
             case ClusterCommand.Switchover c -> c.candidate();
             case ClusterCommand.Failover c -> c.candidate();
+            case ClusterCommand.StartJob c -> c.instance();
             case ClusterCommand.Backup _ -> state.leader().map(Leadership::instance);
             case ClusterCommand.Restore c -> c.instance().or(this::whereBackupsAre);
             case ClusterCommand.Apply _,
@@ -154,6 +159,7 @@ public final class ClusterDecider {
             case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(state, c.request(), seen, now, ids);
             case ClusterCommand.Backup c -> backup(c.type());
             case ClusterCommand.Restore c -> restore(c);
+            case ClusterCommand.StartJob c -> new JobDecider(new DecisionContext(state, seen, now, ids), c).decide();
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
         };

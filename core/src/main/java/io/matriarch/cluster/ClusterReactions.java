@@ -191,6 +191,7 @@ public final class ClusterReactions {
             events.addAll(byAgent ? List.of() : RebuildProgress.events(state, seen, now));
             events.addAll(endedTasks());
             events.addAll(byAgent ? List.of() : HealthProgress.events(state, seen, now));
+            events.addAll(byAgent ? List.of() : IntegrityProgress.events(state, seen, now));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
             events.addAll(MembershipProgress.events(state, seen, timings, now));
@@ -204,6 +205,9 @@ public final class ClusterReactions {
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(Relief.events(state, leader, seen, now, ids));
+        }
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+            events.addAll(DamagedPrimary.events(state, leader, seen, now, ids));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             RotationProgress.event(state, leader, seen, now).ifPresent(events::add);

@@ -13,6 +13,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.util.ArrayList;
@@ -100,6 +101,10 @@ final class InstanceRows {
                 node.report().map(AgentReport::accepted).orElse(Epoch.NONE),
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
+                                        instance.integrityOrNone()
+                                                .pageDamage()
+                                                .map(found -> "damaged pages: " + found.what())
+                                                .orElse(""),
                                         note(node).orElseGet(() -> calling(state, instance)))
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
@@ -227,9 +232,18 @@ final class InstanceRows {
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::trouble)
                 .ifPresent(troubles::add);
+        var archive = node.storage().integrityOrNone().archive();
+        archive.ifPresent(health -> {
+            health.gaps().stream()
+                    .filter(ArchiveHealth.Gap::open)
+                    .map(ArchiveHealth.Gap::sentence)
+                    .forEach(troubles::add);
+            health.damageSentence().ifPresent(troubles::add);
+        });
         node.report()
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::goesOnFrom)
+                .filter(_ -> archive.isEmpty())
                 .map("WAL before %s was removed without being archived: take a new backup"::formatted)
                 .ifPresent(troubles::add);
         node.postgres()

@@ -3,11 +3,14 @@ package io.matriarch.cluster;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.List;
@@ -51,8 +54,29 @@ final class RestoreProgress {
     /** Whoever led until now stops when it is told to; one that nobody can tell has to be out. */
     private static Optional<String> unfenced(ClusterState state, Observations seen, InstanceId instance, Instant now) {
         return state.leader()
-                .filter(leader -> !leader.instance().equals(instance))
+                .filter(leader -> !leader.instance().equals(instance)
+                        && !seen.node(leader.instance()).isAttached())
                 .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, seen, now)
                         .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
+    }
+
+    /** Whether the candidate runs on a backup of another major version. */
+    static boolean changesSystem(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+        return change.restored().isPresent()
+                && seen.node(change.to())
+                        .postgres()
+                        .flatMap(PostgresReport::system)
+                        .filter(system -> !state.system().equals(Optional.of(system)))
+                        .isPresent();
+    }
+
+    /** Recorded only with the promotion: if the candidate is lost before, the other members still have the cluster's data. Empty until it has reported its version. */
+    static Optional<ClusterEvent> systemRestored(Observations seen, LeadershipChange.Failover change, Instant now) {
+        var node = seen.node(change.to());
+        return node.postgres()
+                .flatMap(PostgresReport::system)
+                .flatMap(system -> Versions.running(node)
+                        .map(version -> new SystemRestored(
+                                change.operation(), change.to(), system, version.number() / 10_000, now)));
     }
 }

@@ -5,11 +5,12 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.OperationStatus;
+import io.matriarch.cluster.internal.job.JobOperation;
 import io.matriarch.failover.Observations;
-import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class RunningOperations {
             RotationOperation::in,
             PendingFailover::in,
             CommitWait::in,
+            JobOperation::in,
             ScheduledOperation::in);
 
     private RunningOperations() {}
@@ -46,13 +48,20 @@ public final class RunningOperations {
 
     /** Those of a view; {@code now} counts only for one without live inputs. */
     public static List<OperationStatus> of(ClusterView view, Instant now) {
-        var context = contextOf(view, now);
+        var context = DecisionContext.of(view, now);
         return of(context.state(), context.seen(), context.now());
     }
 
     /** The operations that {@code abort} may mean. It is accepted only for exactly one. */
     public static List<Operation> meantBy(ClusterCommand.Abort abort, ClusterView view, Instant now) {
-        return meantBy(abort, in(contextOf(view, now)));
+        return meantBy(abort, in(DecisionContext.of(view, now)));
+    }
+
+    /** Why commits would wait during the operation that those events start. */
+    public static Optional<String> commitWarning(ClusterState before, List<ClusterEvent> events) {
+        return events.stream()
+                .flatMap(event -> CommitWarning.of(before, event).stream())
+                .findFirst();
     }
 
     /** The ids of those that the state alone shows. */
@@ -60,13 +69,6 @@ public final class RunningOperations {
         return in(DecisionContext.preview(state, Observations.none(now), now)).stream()
                 .map(Operation::id)
                 .toList();
-    }
-
-    private static DecisionContext contextOf(ClusterView view, Instant now) {
-        return view.live()
-                .map(live ->
-                        DecisionContext.preview(view.state(), RecordedObservations.restore(live.observed()), live.at()))
-                .orElseGet(() -> DecisionContext.preview(view.state(), Observations.none(now), now));
     }
 
     static List<Operation> in(DecisionContext context) {
@@ -127,14 +129,13 @@ public final class RunningOperations {
                 : Optional.empty();
     }
 
-    /** Without a name, neither the step of another operation nor one that has not begun is meant. */
+    /** Without a name, neither the step of another operation nor an idle one is meant. */
     private static List<Operation> meantBy(ClusterCommand.Abort abort, List<Operation> running) {
         return running.stream()
                 .filter(one -> abort.operation()
                         .map(name -> name.equals(one.id().value()) || name.equals(one.kind()))
                         .orElseGet(() -> running.size() == 1
-                                || (!(one instanceof ScheduledOperation)
-                                        && running.stream().noneMatch(other -> other.includes(one)))))
+                                || (!one.isIdle() && running.stream().noneMatch(other -> other.includes(one)))))
                 .toList();
     }
 

@@ -61,4 +61,9 @@ record ScheduledOperation(DecisionContext context, Schedule schedule) implements
     public Optional<Ending> abort() {
         return Optional.of(Ending.atOnce(Ending.NOTHING, new ScheduleCancelled(id(), schedule.what(), context.now())));
     }
+
+    @Override
+    public boolean isIdle() {
+        return true;
+    }
 }

@@ -71,7 +71,28 @@ public record CandidateRanking(
         var favored = state.instances().keySet().stream()
                 .filter(id -> bar.planned() && zones.isPreferred(id))
                 .toList();
-        return new CandidateRanking(verdicts, LastResorts.of(state, seen), favored);
+        var ranking = new CandidateRanking(verdicts, LastResorts.of(state, seen), favored);
+        var hasSound = ranking.bestOfAll().isPresent()
+                || (bar.planned()
+                        && LastResorts.pageDamage(seen, leader.instance()).isEmpty());
+        return hasSound && bar.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(seen) : ranking;
+    }
+
+    private CandidateRanking withoutDamaged(Observations seen) {
+        return new CandidateRanking(
+                verdicts.stream()
+                        .map(v -> LastResorts.pageDamage(seen, v.instance())
+                                .map(why -> new CandidateVerdict(
+                                        v.instance(),
+                                        Verdict.REJECTED,
+                                        "has damaged pages: " + why,
+                                        v.received(),
+                                        v.timeline(),
+                                        v.lagBytes()))
+                                .orElse(v))
+                        .toList(),
+                lastResorts,
+                favored);
     }
 
     /** The most WAL that any instance is known to have, or the leader to have had. */

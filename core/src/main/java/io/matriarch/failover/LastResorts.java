@@ -4,10 +4,11 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who is to lead only where nobody else will do: whose disk is full, for PostgreSQL ends when it is promoted there; and after those, who was to
+ * Who is to lead only where nobody else will do: who has damaged pages; whose disk is full, for PostgreSQL ends when it is promoted there; and after those, who was to
  * lead already since the leader was suspected, and did not.
  */
 final class LastResorts {
@@ -19,7 +20,15 @@ final class LastResorts {
         var tried = triedInVain(state);
         var starved =
                 state.instances().keySet().stream().filter(id -> !tried.contains(id) && Room.isSpent(seen.node(id)));
-        return Stream.concat(starved, tried.stream()).toList();
+        var damaged = state.instances().keySet().stream()
+                .filter(id -> !tried.contains(id)
+                        && !Room.isSpent(seen.node(id))
+                        && pageDamage(seen, id).isPresent());
+        return Stream.of(damaged, starved, tried.stream()).flatMap(some -> some).toList();
+    }
+
+    static Optional<String> pageDamage(Observations seen, InstanceId id) {
+        return seen.node(id).storage().integrityOrNone().pageDamage();
     }
 
     static List<InstanceId> triedInVain(ClusterState state) {

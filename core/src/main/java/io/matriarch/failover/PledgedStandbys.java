@@ -118,10 +118,12 @@ public final class PledgedStandbys {
 
     /**
      * Whether the choice is put off for a reachable standby that has not detached yet. Enough others may have, but with a zone policy that one
-     * can be the preferred candidate, or the only synchronous standby of another zone for the next primary.
+     * can be the preferred candidate, or the only synchronous standby of another zone for the next primary. It can also be the only one without damaged pages.
      */
     public boolean awaitsOthers(LeadershipChange.Revocation change, Instant now) {
-        return !zones.policy().equals(ZonePolicy.NONE)
+        var hasDamaged = pledged.keySet().stream()
+                .anyMatch(id -> LastResorts.pageDamage(seen, id).isPresent());
+        return (hasDamaged || !zones.policy().equals(ZonePolicy.NONE))
                 && !areAllThatAnswer()
                 && now.isBefore(change.startedAt().plus(ZONE_WAIT));
     }
@@ -277,6 +279,9 @@ public final class PledgedStandbys {
                 id.equals(chosen) ? Verdict.CHOSEN : objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
                 objection.orElse("detached from the old primary"
                         + (id.equals(chosen) ? " and has the most WAL" : "")
+                        + LastResorts.pageDamage(seen, id)
+                                .map(_ -> "; has damaged pages, so it is the last resort")
+                                .orElse("")
                         + (zones.isPreferred(id) ? CandidateRanking.IN_PREFERRED_ZONE : "")),
                 node.position(),
                 node.postgres().flatMap(server -> server.timeline()),

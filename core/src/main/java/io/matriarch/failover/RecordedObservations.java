@@ -24,7 +24,7 @@ public final class RecordedObservations {
 
     private RecordedObservations() {}
 
-    /** @param withSlots whether users' replication slots matter, as they do for a switchover */
+    /** @param withSlots whether users' replication slots matter, as they do for a switchover; the agents' jobs and backups are included with them */
     public static Observed of(ClusterState state, Observations seen, boolean withSlots) {
         var nodes = state.instances().keySet().stream()
                 .map(id -> node(id, seen.node(id), state.isLedBy(id), withSlots))
@@ -79,7 +79,12 @@ public final class RecordedObservations {
                 node.streamingSeenAt(),
                 node.fencedAt(),
                 node.changes().fencedSinceReport(),
-                node.storage().conditions().unlessEmpty(),
+                (withSlots
+                                ? node.storage()
+                                        .conditions()
+                                        .with(node.storage().integrityOrNone())
+                                : node.storage().conditions())
+                        .unlessEmpty(),
                 node.changes()
                         .highest()
                         .filter(had -> node.postgres()

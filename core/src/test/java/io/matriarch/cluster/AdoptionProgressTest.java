@@ -79,7 +79,8 @@ final class AdoptionProgressTest {
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
                 .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty())
-                        .continuing(Optional.of(new RecordedHistory(new Timeline(4), Optional.empty()))));
+                        .continuing(
+                                Optional.of(new RecordedHistory(new Timeline(4), Optional.empty(), Optional.empty()))));
         assertThat(state.replacesUntil()).contains(now);
     }
 

@@ -34,7 +34,8 @@ class DamagedStorageTest {
                 Optional.of(new WalDamage(Optional.of(Lsn.parse(lsn)), "bad checksum")),
                 Optional.empty(),
                 false,
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** The primary's host is lost, and pg-test-2 is chosen with {@link #END}. */
@@ -144,7 +145,8 @@ class DamagedStorageTest {
         var scene = failover(END)
                 .after(Duration.ofMinutes(5))
                 .pledgedAt(2, END)
-                .withStorage(2, new StorageReport(Optional.empty(), Optional.empty(), true, List.of()));
+                .withStorage(
+                        2, new StorageReport(Optional.empty(), Optional.empty(), true, List.of(), Optional.empty()));
         assertThat(scene.react().recorded()).noneMatch(FailoverAbandoned.class::isInstance);
 
         assertThat(scene.pledgedAt(2, END).react().recorded()).anyMatch(FailoverAbandoned.class::isInstance);
@@ -200,11 +202,15 @@ class DamagedStorageTest {
                         Optional.empty()))
                 .toList();
         var scene = aCluster()
-                .withStorage(2, new StorageReport(Optional.empty(), Optional.empty(), false, rebuilds.subList(0, 1)))
+                .withStorage(
+                        2,
+                        new StorageReport(
+                                Optional.empty(), Optional.empty(), false, rebuilds.subList(0, 1), Optional.empty()))
                 .react()
                 .anotherOrchestratorStarts()
                 .attached(2)
-                .withStorage(2, new StorageReport(Optional.empty(), Optional.empty(), false, rebuilds))
+                .withStorage(
+                        2, new StorageReport(Optional.empty(), Optional.empty(), false, rebuilds, Optional.empty()))
                 .react();
 
         assertThat(scene.recorded())

@@ -11,6 +11,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -72,6 +73,7 @@ final class OperationWalkTest {
                 new ClusterCommand.Backup(BackupType.FULL),
                 new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false),
                 UPGRADE,
                 CONFIRM,
                 ROLLBACK,
@@ -209,7 +211,8 @@ final class OperationWalkTest {
 
     private static boolean isAtRest(ModelCluster cluster) {
         return serves(cluster)
-                && List.of("upgrade unconfirmed", "schedule scheduled").containsAll(phases(cluster));
+                && List.of("upgrade unconfirmed", "drill starting", "schedule scheduled")
+                        .containsAll(phases(cluster));
     }
 
     /** The rows of "When one lost host needs an operator" in docs/operations.md. */

@@ -19,6 +19,7 @@ import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Assessment.Need;
 import io.matriarch.failover.Deposed;
 import io.matriarch.failover.Observations;
@@ -41,6 +42,7 @@ import io.matriarch.protocol.event.CommandRefused;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
@@ -77,6 +79,10 @@ public final class ClusterActor
 
     /** Say what of the inside of the leader somebody has changed by hand. */
     public record FindDrift(ActorRef<DriftReport> replyTo) implements Message {}
+
+    /** Say what the backup repositories of one host hold. */
+    public record ReadCatalog(InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo)
+            implements Message {}
 
     /** @param life in which it was heard: what waited while the actor recovered is no news */
     private record Heard(NodeNews news, long life) implements Message {}
@@ -131,10 +137,7 @@ public final class ClusterActor
     private java.time.Instant askedAt = java.time.Instant.MIN;
     private long caughtUpTo;
     private Duration tickEvery = TICK_EVERY;
-    /** What is due by the calendar has been looked at up to then. */
-    private java.time.Instant calendarAt = java.time.Instant.MIN;
-    /** When the calendar last ordered a backup. */
-    private java.time.Instant backupAt = java.time.Instant.MIN;
+    private BackupCalendar calendar = BackupCalendar.from(java.time.Instant.MIN);
 
     private ClusterActor(
             ActorContext<Message> context,
@@ -204,6 +207,10 @@ public final class ClusterActor
             case Execute execute -> onExecute(state, execute);
             case GetView ask -> Effect().reply(ask.replyTo(), view(state));
             case FindDrift find -> onFindDrift(state, find.replyTo());
+            case ReadCatalog read -> {
+                crew.readCatalog(read);
+                yield Effect().noReply();
+            }
             case Heard heard when heard.life() == lives -> onNews(state, heard.news());
             case KeySeen sighting when sighting.life() == lives -> onKey(state, sighting.key());
             case JournalAnswered answered when answered.life() == lives -> onJournalAnswered(answered.last());
@@ -254,7 +261,7 @@ public final class ClusterActor
         crew = crew();
         handovers = handovers();
         askedAt = java.time.Instant.MIN;
-        calendarAt = clock.instant();
+        calendar = BackupCalendar.from(clock.instant());
         tick(TICK_EVERY);
         askJournalAfter(ASK_JOURNAL_EVERY);
     }
@@ -309,18 +316,14 @@ public final class ClusterActor
     private ReplyEffect<ClusterEvent, ClusterState> onTick(ClusterState state) {
         var now = clock.instant();
         if (!isBehindItsNews() && ClusterReactions.isCalm(state) && mayReact(state)) {
-            var decision = BackupTimes.due(state, seen, calendarAt, backupAt, now)
-                    .map(type -> ClusterDecider.decide(
-                            state, new ClusterCommand.Backup(type), seen, now, surroundings.ids()));
-            if (decision.isPresent() && decision.get() instanceof Decision.Accepted accepted) {
-                calendarAt = now;
-                backupAt = now;
+            var due = calendar.advance(new DecisionContext(state, seen, now, surroundings.ids()));
+            calendar = due.next();
+            if (!due.events().isEmpty()) {
                 return Effect()
-                        .persist(accepted.events())
-                        .thenRun((ClusterState next) -> onPersisted(accepted.events()))
+                        .persist(due.events())
+                        .thenRun((ClusterState next) -> onPersisted(due.events()))
                         .thenNoReply();
             }
-            calendarAt = decision.isPresent() ? calendarAt : now;
         }
         return react(state);
     }

@@ -4,9 +4,12 @@ import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The way to the clusters for HTTP and whoever else asks from outside the actors. */
@@ -25,6 +28,15 @@ public interface ClusterGateway {
 
     /** What of the inside of the leader somebody has changed by hand; says so when it cannot be asked in time. */
     CompletionStage<DriftReport> drift(ClusterName cluster);
+
+    /**
+     * The backup repositories of one host; says so when it cannot be asked in time.
+     *
+     * @param archivesFirst whether a primary is to archive its current WAL segment before
+     */
+    default CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
+        return CompletableFuture.completedStage(Catalog.unknown("this gateway does not read repositories"));
+    }
 
     /** All managed clusters, by name; fails when one does not answer. */
     CompletionStage<List<ClusterView>> all();

@@ -20,6 +20,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.PasswordRotation;
 import io.matriarch.protocol.cluster.Rollout;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,11 +64,8 @@ final class Crew {
 
     private final Map<InstanceId, Instant> reminded = new TreeMap<>();
 
-    private final UpgradeRelay upgrades = new UpgradeRelay((id, message) -> {
-        if (supervises(id)) {
-            tell(id, new NodeSupervisor.Relay(message));
-        }
-    });
+    private final UpgradeRelay upgrades = new UpgradeRelay(this::send);
+    private final JobRelay jobs = new JobRelay(this::send);
     private @Nullable ClusterState directed;
     private int spawned;
 
@@ -103,6 +101,7 @@ final class Crew {
         }
         state.rollout().ifPresent(rollout -> remind(seen, rollout, now));
         upgrades.direct(state, now);
+        jobs.direct(state, seen, now);
         Appeals.messages(state, seen).forEach(this::relay);
     }
 
@@ -304,6 +303,20 @@ final class Crew {
     /** Asks what of the inside of a leader somebody has changed by hand. */
     void findDrift(InstanceId leader, ActorRef<DriftReport> replyTo) {
         tell(leader, new NodeSupervisor.FindDrift(replyTo));
+    }
+
+    void readCatalog(ClusterActor.ReadCatalog read) {
+        if (supervises(read.instance())) {
+            tell(read.instance(), new NodeSupervisor.ReadCatalog(read.archivesFirst(), read.replyTo()));
+        } else {
+            read.replyTo().tell(Catalog.unknown("it has no agent"));
+        }
+    }
+
+    private void send(InstanceId id, ToAgent message) {
+        if (supervises(id)) {
+            tell(id, new NodeSupervisor.Relay(message));
+        }
     }
 
     void askForReports() {

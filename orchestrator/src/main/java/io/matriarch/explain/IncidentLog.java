@@ -15,6 +15,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.recovery.internal.TimelineLog;
 import io.matriarch.text.Amounts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class IncidentLog {
     private final OperationRequests requests = new OperationRequests();
     private ClusterState state;
     private long sequence;
+    private TimelineLog timelines = TimelineLog.NONE;
     private Optional<Instant> managedSince = Optional.empty();
     private Optional<Instant> removedAt = Optional.empty();
     private Optional<InstanceId> importedFrom = Optional.empty();
@@ -53,6 +55,11 @@ public final class IncidentLog {
         return requests.all();
     }
 
+    /** Which timeline was live when. */
+    public TimelineLog timelines() {
+        return timelines;
+    }
+
     /** Adds the next event of the journal. */
     public void add(EventLog.Entry entry) {
         var event = entry.event();
@@ -66,6 +73,7 @@ public final class IncidentLog {
         var before = state;
         state = state.evolve(event);
         noteLifecycle(event);
+        timelines = timelines.after(before, event, state);
         requests.add(entry, before, state);
         // The failure or the operation that follows a wait for standbys is an incident of its own.
         open().filter(incident -> incident.kind() == IncidentEvents.Kind.COMMIT_WAIT

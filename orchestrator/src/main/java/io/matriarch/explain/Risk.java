@@ -1,8 +1,10 @@
 package io.matriarch.explain;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.protocol.id.ClusterName;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +32,47 @@ public record Risk(
         Optional<Long> rtoSeconds,
         Optional<Long> rpoBytes,
         List<Finding> findings,
-        List<DecisionReport.Candidate> candidates) {
+        List<DecisionReport.Candidate> candidates,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Proof> lastProof) {
+
+    /** Without a drill. */
+    public Risk(
+            String cluster,
+            String level,
+            Optional<String> primary,
+            Optional<String> successor,
+            List<String> ties,
+            Optional<Double> outageSeconds,
+            Optional<Long> lossBytes,
+            Optional<Long> lossAtMostBytes,
+            Optional<Long> rtoSeconds,
+            Optional<Long> rpoBytes,
+            List<Finding> findings,
+            List<DecisionReport.Candidate> candidates) {
+        this(
+                cluster,
+                level,
+                primary,
+                successor,
+                ties,
+                outageSeconds,
+                lossBytes,
+                lossAtMostBytes,
+                rtoSeconds,
+                rpoBytes,
+                findings,
+                candidates,
+                Optional.empty());
+    }
+
+    /**
+     * The last drill that passed.
+     *
+     * @param restoreSeconds to copy the backup and replay its WAL
+     */
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Proof(
+            Instant at, double ageSeconds, String backup, long bytes, long walBytes, double restoreSeconds) {}
 
     /** @param severity {@code critical} if it prevents an automatic failover or the writes after it, else {@code warning} */
     public record Finding(String code, String severity, String message) {
@@ -79,6 +121,7 @@ public record Risk(
                 rtoSeconds,
                 rpoBytes,
                 findings,
-                List.of());
+                List.of(),
+                lastProof);
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -69,6 +70,8 @@ public final class RiskAssessment {
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
         new ZoneRisk(state, forecast).finding(successor.isPresent()).ifPresent(findings::add);
         findings.addAll(BackupRisk.of(view, live.at()));
+        var integrity = new IntegrityRisk(state, RecordedObservations.restore(live.observed()), live.at());
+        findings.addAll(integrity.findings());
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));
         var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));
         return new Risk(
@@ -84,7 +87,8 @@ public final class RiskAssessment {
                 Optional.of(state.settings().rpoBytes()),
                 List.copyOf(findings),
                 DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed()))
-                        .candidates());
+                        .candidates(),
+                integrity.proof());
     }
 
     private void findObstacles(Ruling ruling, InstanceId primary) {

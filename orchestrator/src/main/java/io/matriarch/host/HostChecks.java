@@ -2,6 +2,8 @@ package io.matriarch.host;
 
 import io.matriarch.host.HostFacts.Listener;
 import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.protocol.internal.BackrestVersion;
+import io.matriarch.protocol.spec.BackupSpec;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
             findings.add(architecture());
             findings.addAll(loginShell());
             findings.addAll(failedUnits());
+            findings.addAll(backrest());
         }
         findings.addAll(ports());
         findings.addAll(disks());
@@ -85,6 +88,23 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
                 .filter(unit -> facts().isInState(unit, "failed"))
                 .map(unit -> warning("unit", unit + " has failed", "on the host: journalctl -u " + unit))
                 .toList();
+    }
+
+    private List<Finding> backrest() {
+        return facts().answer("version", "pgbackrest").flatMap(BackrestVersion::parse).stream()
+                .flatMap(version -> host.spec().instances().stream()
+                        .flatMap(instance -> instance.settings().around().backups().stream())
+                        .map(backups -> backrest(version, backups)))
+                .distinct()
+                .toList();
+    }
+
+    private Finding backrest(BackrestVersion version, BackupSpec backups) {
+        var remedy = "install a later pgBackRest on every host, for instance from apt.postgresql.org";
+        return version.obstacle(backups)
+                .map(why -> error("pgbackrest", why, remedy))
+                .or(() -> version.limitation(backups).map(what -> warning("pgbackrest", what, remedy)))
+                .orElse(ok("pgbackrest", "version " + version));
     }
 
     private List<Finding> ports() {

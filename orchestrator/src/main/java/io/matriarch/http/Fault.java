@@ -35,6 +35,7 @@ record Fault(int status, String code, String title) {
     static final Fault MISDIRECTED = new Fault(421, "misdirected", "Host header not allowed");
     static final Fault INVALID_BODY = new Fault(422, "invalid-body", "Invalid request body");
     static final Fault INVALID_INVENTORY = new Fault(422, "invalid-inventory", "Invalid inventory");
+    static final Fault NOT_RESTORABLE = new Fault(409, "not-restorable", "No backup leads to that target");
     static final Fault APPLY_REFUSED = new Fault(409, "apply-refused", "A cluster refused the inventory");
     static final Fault KEY_REUSED =
             new Fault(422, "idempotency-key-reused", "The idempotency key was used for another request");

@@ -80,6 +80,9 @@ public final class HttpApi implements AutoCloseable {
         var logs = new IncidentLogs(journal);
         routes.addAll(new IncidentResource(logs, ports.clock()).routes());
         routes.addAll(new OperationResource(ports.gateway(), logs, ports.clock()).routes());
+        var planning = new RestorePlanning(ports.gateway(), logs, ports.clock());
+        routes.addAll(new RestoreResource(planning).routes());
+        routes.addAll(new JobResource(planning).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(new CaResource(ports.tls()).routes());
         routes.addAll(backups.routes());

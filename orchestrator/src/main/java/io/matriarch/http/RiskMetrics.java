@@ -15,12 +15,15 @@ import java.util.function.Function;
 /** The {@link Risk} of each cluster as gauges. A figure that is not known has no sample. */
 final class RiskMetrics {
 
-    private static final List<String> SUBJECTS = List.of("failover", "successor", "slots", "backup", "zones");
+    private static final List<String> SUBJECTS =
+            List.of("failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
     private final MultiGauge losses;
     private final MultiGauge findings;
+    private final MultiGauge proofAges;
+    private final MultiGauge restoreTimes;
 
     RiskMetrics(MeterRegistry registry) {
         possible = MultiGauge.builder("matriarch.risk.failover.possible")
@@ -34,6 +37,14 @@ final class RiskMetrics {
                 .description("WAL that the standby to be promoted lacks")
                 .baseUnit("bytes")
                 .register(registry);
+        proofAges = MultiGauge.builder("matriarch.drill.age")
+                .description("Time since the last drill that passed")
+                .baseUnit("seconds")
+                .register(registry);
+        restoreTimes = MultiGauge.builder("matriarch.drill.restore")
+                .description("Time that the last drill that passed took to copy its backup and replay the WAL")
+                .baseUnit("seconds")
+                .register(registry);
         findings = MultiGauge.builder("matriarch.risk.findings")
                 .description("Number of conditions that would prevent or impair a failover or a restore")
                 .register(registry);
@@ -44,6 +55,8 @@ final class RiskMetrics {
         show(possible, risks, risk -> risk.primary().map(_ -> risk.successor().isPresent() ? 1 : 0));
         show(outages, risks, Risk::outageSeconds);
         show(losses, risks, Risk::lossBytes);
+        show(proofAges, risks, risk -> risk.lastProof().map(Risk.Proof::ageSeconds));
+        show(restoreTimes, risks, risk -> risk.lastProof().map(Risk.Proof::restoreSeconds));
         var rows = new ArrayList<MultiGauge.Row<?>>();
         for (var risk : risks) {
             var found = risk.findings().stream().map(RiskMetrics::subject).toList();
@@ -66,7 +79,10 @@ final class RiskMetrics {
             case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
             case "no-standby-in-other-zone" -> "zones";
             case "slots-not-ready" -> "slots";
-            case "backup-old", "no-backup", "archive-failing" -> "backup";
+            case "backup-old", "no-backup", "archive-failing", "archive-behind", "backup-damaged" -> "backup";
+            case "archive-gap" -> "archive-gap";
+            case "drill-failed", "drill-overdue" -> "drill";
+            case "page-damage" -> "pages";
             default -> finding.severity().equals("critical") ? "failover" : "successor";
         };
     }

@@ -102,6 +102,7 @@ record Route(
     boolean needsClusters() {
         return template.startsWith("/v1/clusters")
                 || template.equals("/v1/schedules")
+                || template.equals("/v1/branches")
                 || (acts() && !template.startsWith("/v1/tokens"));
     }
 

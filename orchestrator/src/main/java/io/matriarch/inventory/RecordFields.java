@@ -1,9 +1,11 @@
 package io.matriarch.inventory;
 
 import io.matriarch.inventory.InventoryNotice.Kind;
+import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.yaml.YamlNode.Mapping;
 import io.matriarch.text.NearMiss;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -49,6 +51,20 @@ final class RecordFields {
         return value.node() instanceof Mapping mapping
                 ? Optional.of(open(reader, value, mapping, list, actedOn, later))
                 : reader.refuse(value, "each item of %s must be a mapping".formatted(list));
+    }
+
+    /** Opens options of pgBackRest, whose names may have its hyphens in place of underscores. */
+    static Optional<RecordFields> ofOptions(TypedReader reader, Value value, String list, List<String> actedOn) {
+        if (!(value.node() instanceof Mapping mapping)) {
+            return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
+        }
+        var entries = new LinkedHashMap<String, YamlNode>();
+        mapping.entries().forEach((name, node) -> {
+            if (entries.put(name.replace('-', '_'), node) != null) {
+                reader.refuse(value, "an option is given twice, with hyphens and with underscores");
+            }
+        });
+        return Optional.of(open(reader, value, new Mapping(entries, mapping.line()), list, actedOn, List.of()));
     }
 
     private static RecordFields open(

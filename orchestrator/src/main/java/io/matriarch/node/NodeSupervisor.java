@@ -21,6 +21,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +81,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
 
     /** Ask the agent what of the inside of its server somebody has changed by hand. */
     public record FindDrift(ActorRef<DriftReport> replyTo) implements Command {}
+
+    /** Ask the agent what its backup repositories hold. */
+    public record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo) implements Command {}
 
     /** Say this now and once; dropped while there is no link, unless it cancels a task. */
     public record Relay(ToAgent message) implements Command {}
@@ -135,8 +140,6 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** Not the context's, which looks for the name of its class anew for each actor. */
     private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
 
-    private static final DriftReport UNREACHABLE = DriftReport.unknown("the leader's agent is unreachable");
-
     private static final String HEARTBEAT = "heartbeat";
     private static final String AGAIN = "again";
     private static final String SILENT = "silent";
@@ -153,10 +156,10 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** Cancellations that came while there was no link. */
     private final List<ToAgent.Cancel> cancellations = new ArrayList<>();
 
-    /** Who waits for the answer to which question. */
-    private final Map<Long, ActorRef<DriftReport>> asking = new TreeMap<>();
+    private final Questions<DriftReport> drifts =
+            new Questions<>(DriftReport.unknown("the leader's agent is unreachable"));
+    private final Questions<Catalog> catalogs = new Questions<>(Catalog.unknown("its agent is unreachable"));
 
-    private long questions;
     private NodeProfile profile;
     private Optional<Assignment> assignment = Optional.empty();
     private Optional<Reach> toldDetached = Optional.empty();
@@ -233,7 +236,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             }
             case Configure(var changed) -> onConfigure(changed);
             case RequestReport() -> sendWhenAttached(new ToAgent.RequestReport());
-            case FindDrift(var replyTo) -> onFindDrift(replyTo);
+            case FindDrift(var replyTo) -> ask(drifts, replyTo, ToAgent.FindDrift::new);
+            case ReadCatalog(var archivesFirst, var replyTo) ->
+                ask(catalogs, replyTo, number -> new ToAgent.ReadCatalog(number, archivesFirst));
             case Relay(ToAgent.Cancel cancel) -> onCancel(cancel);
             case Relay(var message) -> sendWhenAttached(message);
             case Fence() -> onFence();
@@ -288,13 +293,12 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
         }
     }
 
-    private void onFindDrift(ActorRef<DriftReport> replyTo) {
+    private <T> void ask(Questions<T> questions, ActorRef<T> replyTo, LongFunction<ToAgent> question) {
+        var number = questions.add(replyTo);
         if (state instanceof State.Attached attached) {
-            questions++;
-            asking.put(questions, replyTo);
-            attached.link().send(new ToAgent.FindDrift(questions));
+            attached.link().send(question.apply(number));
         } else {
-            replyTo.tell(UNREACHABLE);
+            questions.giveUp();
         }
     }
 
@@ -368,8 +372,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             case FromAgent.StaleEpoch(var offered, var accepted) ->
                 parent.accept(new NodeNews.StaleEpoch(instance(), offered, accepted));
             case FromAgent.Upgrade(var said) -> parent.accept(new NodeNews.Upgrade(instance(), said));
-            case FromAgent.DriftFound(var question, var drift) ->
-                Optional.ofNullable(asking.remove(question)).ifPresent(replyTo -> replyTo.tell(drift));
+            case FromAgent.DriftFound(var question, var drift) -> drifts.answer(question, drift);
+            case FromAgent.CatalogRead(var question, var catalog) -> catalogs.answer(question, catalog);
             case FromAgent.Rejected(var operation, var reason) -> {
                 LOG.warn("the agent of {} rejected a request: {}", instance(), reason);
                 operation.ifPresent(works::remove);
@@ -469,8 +473,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     private void closeLink() {
         timers.cancel(HEARTBEAT);
         timers.cancel(SILENT);
-        asking.values().forEach(replyTo -> replyTo.tell(UNREACHABLE));
-        asking.clear();
+        drifts.giveUp();
+        catalogs.giveUp();
         switch (state) {
             case State.Connecting connecting -> connecting.link().close();
             case State.Attached attached -> attached.link().close();

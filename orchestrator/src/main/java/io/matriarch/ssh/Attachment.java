@@ -287,7 +287,8 @@ record Attachment(
                         Inbound.Said(FromAgent.Rejected _),
                         Inbound.Said(FromAgent.Requested _),
                         Inbound.Said(FromAgent.Upgrade _),
-                        Inbound.Said(FromAgent.DriftFound _) -> {}
+                        Inbound.Said(FromAgent.DriftFound _),
+                        Inbound.Said(FromAgent.CatalogRead _) -> {}
                 case Inbound.Ended(var why) -> {
                     channel.close();
                     return new Greeting.Unanswered(why);

@@ -143,6 +143,7 @@ public final class ConfigurationGuard {
     boolean allows(NodeProfile profile, ToAgent message) {
         return message instanceof ToAgent.RequestReport
                 || message instanceof ToAgent.FindDrift
+                || message instanceof ToAgent.ReadCatalog
                 || message instanceof ToAgent.Replied
                 || !isOutdated(profile);
     }

@@ -7,6 +7,7 @@ import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.TcpProbe;
@@ -140,6 +141,11 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
 
     SshSession connect(NodeProfile profile) throws SshFailure {
         return routes.connect(profile);
+    }
+
+    /** For trying backup repositories from the hosts. */
+    public RepositoryHosts repositoryHosts() {
+        return new SshRepositoryHosts(this, installation);
     }
 
     Attachment attachment(SshSession session, NodeProfile profile, Consumer<String> progress) {

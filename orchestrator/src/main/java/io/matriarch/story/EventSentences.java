@@ -3,8 +3,10 @@ package io.matriarch.story;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -34,6 +36,8 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEnded;
+import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
@@ -43,6 +47,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -63,6 +68,7 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PhaseDuration;
@@ -114,6 +120,12 @@ public final class EventSentences {
             case InstanceJoined e -> "%s joined on timeline %s: %s".formatted(e.instance(), e.timeline(), e.how());
             case InstanceRebuildStarted e -> rebuild(e.instance(), e.rebuild());
             case InstanceRebuildRefused e -> rebuild(e.instance(), e.rebuild());
+            case JobStarted e -> IntegritySentences.of(e);
+            case BranchOpened e -> IntegritySentences.of(e);
+            case JobEnded e -> IntegritySentences.of(e);
+            case PageDamageChanged e -> IntegritySentences.of(e);
+            case SystemRestored e -> IntegritySentences.of(e);
+            case ArchiveGapFound e -> e.gap().sentence();
             case InstanceHealthChanged e ->
                 e.ailment()
                         .map(what -> "%s is unhealthy: %s".formatted(e.instance(), what))
@@ -253,6 +265,9 @@ public final class EventSentences {
             case InstanceLost e -> List.of();
             case InstanceHealthChanged e -> List.of();
             case InstanceRebuildStarted _, InstanceRebuildRefused _ -> List.of();
+            case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
+            case BranchOpened e -> IntegritySentences.details(e.result());
+            case JobEnded e -> IntegritySentences.details(e.result());
             case LeaderRecovered e -> List.of();
             case FailoverCompleted e -> List.of();
             case LeaderPromoted e -> List.of();

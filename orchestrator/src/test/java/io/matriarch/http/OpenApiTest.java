@@ -9,10 +9,14 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.testing.FakeClusters;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -21,9 +25,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +80,27 @@ class OpenApiTest {
         api.delete("/v1/tokens/alice");
         if (operation.template().contains("{token}")) {
             api.post("/v1/tokens", "{\"name\":\"alice\"}");
+        }
+        if (operation.template().contains("/restore") || operation.template().endsWith("/recovery")) {
+            api.clusters.backedUp(TestApi.ONE, Instant.parse("2026-01-02T01:00:00Z"));
+        }
+        if (operation.template().contains("/branches")) {
+            var id = new OperationId("pg-test-2");
+            api.clusters.append(
+                    TestApi.CLUSTER,
+                    new JobStarted(
+                            id,
+                            new SideJob.Branch(Optional.empty(), Duration.ofHours(4), Optional.empty()),
+                            List.of(TestApi.TWO),
+                            "",
+                            TestApi.START),
+                    new BranchOpened(
+                            id,
+                            TestApi.TWO,
+                            15_432,
+                            JobResult.failed(Duration.ZERO, ""),
+                            TestApi.START,
+                            TestApi.START));
         }
         var status = assertDocumented(operation, send(operation, "pg-test"));
         assertThat(status).isBetween(200, 299);

@@ -10,6 +10,7 @@ import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import io.matriarch.persistence.projection.EventFeed;
+import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
@@ -19,9 +20,16 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +59,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     private final Map<ClusterName, List<ClusterEvent>> journals = new TreeMap<>();
     private final Map<ClusterName, List<ClusterView.Row>> rows = new TreeMap<>();
     private final List<ClusterCommand> commands = Collections.synchronizedList(new ArrayList<>());
+    private final Map<InstanceId, Catalog> catalogs = new ConcurrentHashMap<>();
     private final Set<ClusterName> silent = ConcurrentHashMap.newKeySet();
     private volatile Reaction reaction = (cluster, command) -> refused(new Refusal.NoSuchCluster(cluster));
     private volatile Optional<ClusterState> live = Optional.empty();
@@ -125,6 +134,46 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     @Override
     public CompletionStage<DriftReport> drift(ClusterName cluster) {
         return CompletableFuture.completedStage(drift);
+    }
+
+    @Override
+    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
+        return CompletableFuture.completedStage(
+                catalogs.getOrDefault(instance, Catalog.unknown("its agent is unreachable")));
+    }
+
+    /** Declares backups, and gives that host one that ended at {@code from}, with WAL for a day. */
+    public void backedUp(InstanceId instance, Instant from) {
+        var state = at(instance.cluster(), Long.MAX_VALUE).state();
+        var timeline = new Timeline(1);
+        var backup = new ArchiveReport.Backup(
+                "20260102-010000F",
+                BackupType.FULL,
+                from.minusSeconds(60),
+                from,
+                1 << 30,
+                1 << 20,
+                Lsn.parse("0/2000028"),
+                Lsn.parse("0/2000100"));
+        var archive = new SystemArchive(
+                state.system().orElseThrow(),
+                15,
+                16 << 20,
+                List.of(new SystemArchive.StoredBackup(backup, timeline, false, Optional.empty())),
+                List.of(),
+                List.of(new SystemArchive.WalRun(timeline, 2, 9, from, from.plus(Duration.ofDays(1)))));
+        catalogs.put(
+                instance,
+                new Catalog(
+                        List.of(new Catalog.Repository("repo1", List.of(archive), Optional.empty())),
+                        List.of(15),
+                        Optional.empty()));
+        append(
+                instance.cluster(),
+                new ClusterReconfigured(
+                        state.settings()
+                                .withPeriphery(state.settings().around().withBackups(Optional.of(BackupSpec.LOCAL))),
+                        from));
     }
 
     /** From now on this is what somebody has changed by hand on every leader. */

@@ -6,8 +6,10 @@ import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -39,6 +41,8 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEnded;
+import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
@@ -48,6 +52,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -68,6 +73,7 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
@@ -86,11 +92,15 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.DrillSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.Maintenance;
@@ -146,6 +156,18 @@ public final class SampleEvents {
                 new InstanceRebuildRefused(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.KEEP), at(8)),
                 new InstanceRebuildStarted(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.CLONE), at(8)),
                 new ClusterReconfigured(ClusterSettings.defaults(), at(8)),
+                new JobStarted(
+                        operation(30),
+                        new SideJob.Drill(
+                                true, 2, List.of(new DrillSpec.Assertion(new DatabaseName("app"), "select true"))),
+                        List.of(CLUSTER.instance(9)),
+                        "restore the oldest backup",
+                        at(8)),
+                new BranchOpened(operation(31), CLUSTER.instance(9), 15_432, jobResult(), at(99), at(8)),
+                new JobEnded(operation(30), CLUSTER.instance(9), "drill", jobResult(), false, at(8)),
+                new ArchiveGapFound(
+                        CLUSTER.instance(9), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), at(8)),
+                new PageDamageChanged(CLUSTER.instance(9), Optional.of("checksum failure in database app"), at(8)),
                 new ClusterPaused(at(9)),
                 new CommandRefused("switchover", "paused", "pg-test is paused", at(10)),
                 new ClusterResumed(at(11)),
@@ -297,6 +319,7 @@ public final class SampleEvents {
                         at(31)),
                 new HandoverEnded(
                         operation(21), HandoverKind.FROM_PATRONI, Optional.of("superseded by a release"), at(31)),
+                new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(8)),
                 new ClusterRemovalStarted(operation(7), false, at(31)),
                 new ClusterRemoved(operation(7), false, at(32)));
     }
@@ -494,5 +517,15 @@ public final class SampleEvents {
                 "its timeline has diverged",
                 Optional.of(wal),
                 Optional.of("WAL is unreadable"));
+    }
+
+    private static JobResult jobResult() {
+        return new JobResult(
+                Duration.ofSeconds(9),
+                Optional.of(new JobResult.Restored(
+                        "20260301-010000F", 4096, 512, Duration.ofSeconds(2), Duration.ofSeconds(3))),
+                List.of("assertion 1 in database app is not true"),
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.Stanza.Archive;
-import io.matriarch.agent.postgres.Stanza.Kept;
 import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.SystemArchive.StoredBackup;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Reads what {@code pgbackrest info --output=json} says of one stanza. */
@@ -25,6 +26,7 @@ final class BackrestInfo {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Pattern REFUSAL = Pattern.compile("<Code>(\\w+)</Code>");
     private static final int TIMELINE_DIGITS = 8;
+    private static final long DEFAULT_SEGMENT_BYTES = 16L << 20;
 
     private BackrestInfo() {}
 
@@ -44,11 +46,14 @@ final class BackrestInfo {
 
     private static Archive archive(JsonNode stanza, JsonNode system) {
         var id = system.path("id").asInt();
-        var backups = new ArrayList<Kept>();
+        var backups = new ArrayList<StoredBackup>();
         of(id, stanza.path("backup"))
-                // A page whose checksum was wrong is copied all the same, and such a backup is no good one.
-                .filter(node -> !node.path("error").asBoolean())
-                .forEach(node -> backups.add(new Kept(backup(node), timeline(node))));
+                .forEach(node -> backups.add(new StoredBackup(
+                        backup(node),
+                        timeline(node),
+                        node.path("error").asBoolean(),
+                        Optional.ofNullable(
+                                node.path("annotation").path("instance").textValue()))));
         backups.sort(Comparator.comparing(kept -> kept.backup().endedAt()));
         return new Archive(
                 system.path("version").asText() + "-" + id,
@@ -57,7 +62,25 @@ final class BackrestInfo {
                         .map(node -> node.path("max").asText())
                         .filter(name -> !name.isEmpty() && !name.equals("null"))
                         .findFirst(),
-                backups);
+                backups,
+                system.path("version").asInt(),
+                of(id, stanza.path("backup"))
+                        .findFirst()
+                        .map(BackrestInfo::segmentBytes)
+                        .orElse(DEFAULT_SEGMENT_BYTES));
+    }
+
+    /** pgBackRest does not list the segment size. It is the one by which the backup's first position lies in its first WAL file. */
+    private static long segmentBytes(JsonNode backup) {
+        var start = Lsn.parse(backup.path("lsn").path("start").asText());
+        var name = backup.path("archive").path("start").asText();
+        return LongStream.concat(
+                        LongStream.of(DEFAULT_SEGMENT_BYTES),
+                        LongStream.rangeClosed(20, 30).map(bits -> 1L << bits))
+                .filter(bytes ->
+                        Quarantine.segmentName(timeline(backup), start, bytes).equals(name))
+                .findFirst()
+                .orElse(DEFAULT_SEGMENT_BYTES);
     }
 
     /** Those of {@code nodes} that belong to that system. */

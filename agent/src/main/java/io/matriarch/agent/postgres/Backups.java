@@ -2,10 +2,12 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The repository of a server's backups. Calls block; a look may be taken while a backup is. */
@@ -30,4 +32,9 @@ public interface Backups {
 
     /** Deletes what that restore has made beside the data directory, if anything. */
     default void discard(OperationId restore) {}
+
+    /** Checks, drills and branches, and the watch for damage; empty where there are none. */
+    default Optional<IntegrityWork> integrity() {
+        return Optional.empty();
+    }
 }

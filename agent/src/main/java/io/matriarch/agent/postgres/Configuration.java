@@ -9,7 +9,9 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.FixedParameters;
+import io.matriarch.protocol.spec.Units;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -331,7 +333,25 @@ record Configuration(
             values.putAll(before);
             values.putAll(tls().defaults());
         });
+        settings.cluster()
+                .around()
+                .backups()
+                .map(BackupSpec::archiveTimeout)
+                .filter(Duration::isPositive)
+                .ifPresent(limit -> values.put(
+                        "archive_timeout", archiveTimeout(limit, values.getOrDefault("archive_timeout", "0"))));
         return values;
+    }
+
+    /** A tenth of the limit is left for the push. An adopted server keeps a shorter timeout. */
+    static String archiveTimeout(Duration limit, String inherited) {
+        var seconds = Math.max(1, limit.toSeconds() * 9 / 10);
+        return Units.duration(inherited)
+                        .or(() -> Units.duration(inherited + "s"))
+                        .map(Duration::toSeconds)
+                        .filter(own -> own > 0 && own < seconds)
+                        .orElse(seconds)
+                + "s";
     }
 
     /**

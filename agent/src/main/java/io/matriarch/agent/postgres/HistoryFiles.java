@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -68,6 +69,24 @@ record HistoryFiles(Path data, ServerFiles files) {
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(TimelineHistory.first().current());
+    }
+
+    /** The highest number in use, placeholders included. */
+    Timeline highest() throws IOException {
+        return all().reversed().keySet().stream()
+                .findFirst()
+                .orElse(TimelineHistory.first().current());
+    }
+
+    /** Without ancestors if there is no such file. */
+    TimelineHistory read(Timeline timeline) throws IOException {
+        return TimelineHistory.parse(
+                timeline,
+                Files.exists(of(timeline)) ? Files.readString(of(timeline), StandardCharsets.ISO_8859_1) : "");
+    }
+
+    void replace(TimelineHistory history) throws IOException {
+        files.write(of(history.current()), history.textOf(history.current()));
     }
 
     private SortedMap<Timeline, Path> all() throws IOException {

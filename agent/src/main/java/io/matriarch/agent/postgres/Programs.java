@@ -87,6 +87,13 @@ record Programs(Path directory, int major) {
                                 .reduce("", String::concat)));
     }
 
+    static Programs require(PostgresServer.Home home, int major) throws IOException {
+        return switch (find(home.binDirectories(), Optional.of(major))) {
+            case Search.Found(var programs) -> programs;
+            case Search.Missing(var where) -> throw new IOException(where);
+        };
+    }
+
     private static List<Programs> below(Path root) {
         var found = new ArrayList<Programs>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {

@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Origin;
+import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,8 @@ final class Provisioning {
         files = new ServerFiles(account);
         commands = new Commands(account, home.directory());
         replacement = new DataReplacement(home.data(), files);
-        restore = new BackrestRestore(home, account, inspection);
+        restore = new BackrestRestore(
+                home, account, new RestoreSources(new Repositories(home, account, Ticker.system()), inspection));
         walVolume = new WalVolume(files);
     }
 
@@ -117,7 +119,9 @@ final class Provisioning {
             return new Outcome.Failed(source.instance() + " cannot be cloned: " + tablespaces.problem());
         }
         var there = inspection.look();
-        if (there instanceof DataDirectory.Present present && !present.system().equals(theirs.system())) {
+        if (there instanceof DataDirectory.Present present
+                && !present.system().equals(theirs.system())
+                && !settings.former().equals(Optional.of(present.system()))) {
             return new Outcome.Failed("the local data directory has system identifier " + present.system()
                     + "; that of " + source.instance() + " is " + theirs.system());
         }
@@ -135,6 +139,7 @@ final class Provisioning {
                 : fromMember(source, settings, matching, locations, stamp, progress);
         if (outcome instanceof Outcome.Done) {
             replacement.replaceBy(fresh, there, stamp);
+            forgetDamage();
         }
         return outcome;
     }
@@ -152,8 +157,7 @@ final class Provisioning {
         }
         backupWasTried = true;
         installation.configureBackups(settings);
-        if (restore.asReplica(settings.instance().cluster(), source, fresh, progress)
-                instanceof Outcome.Failed(var why)) {
+        if (restore.asReplica(settings.instance(), source, fresh, progress) instanceof Outcome.Failed(var why)) {
             LOG.warn("pg_clone_from is backup, but falling back to pg_basebackup: {}", why);
             return false;
         }
@@ -207,11 +211,17 @@ final class Provisioning {
             return new Outcome.Failed("no restored data found in " + restored);
         }
         var kept = replacement.restore(restored, there, Quarantine.stamp(clock.instant()));
+        forgetDamage();
         LOG.info("switched to the restored data; the previous data directory is kept in {}", kept);
         return new Outcome.Done();
     }
 
     void deleteAll() throws IOException {
         replacement.deleteAll();
+        forgetDamage();
+    }
+
+    private void forgetDamage() throws IOException {
+        new PageDamage(home, files).clear(clock.instant());
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
@@ -15,6 +16,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +58,7 @@ final class Sql implements AutoCloseable {
      * @param from the local end, when it matters
      * @param options settings of the session, as for {@code postgres -c}
      * @param replication whether it takes the commands of the replication protocol beside SQL
-     * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login
+     * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login, and needs {@code from}
      */
     record Target(
             NodeAddress address,
@@ -81,6 +84,21 @@ final class Sql implements AutoCloseable {
         /** The same into a database, with its search_path. */
         static Target inside(Home home, ServerSettings settings, String database) {
             return local(home, settings, database, AgentSession.SUPERUSER_OPTIONS);
+        }
+
+        /** A restored copy, by its socket alone: over TCP the member's own server might answer. */
+        static Target copy(ServerSettings settings, Path socket, String database, String options) {
+            return new Target(
+                    settings.address(),
+                    settings.cluster().port(),
+                    database,
+                    Configuration.SUPERUSER,
+                    settings.postgresPassword(),
+                    Optional.empty(),
+                    AgentSession.SUPERUSER_OPTIONS + options,
+                    ServerTls.Client.PLAIN,
+                    false,
+                    Optional.of(socket));
         }
 
         /** An ordinary session on another member, as the replication role. */
@@ -170,6 +188,23 @@ final class Sql implements AutoCloseable {
         }
     }
 
+    /** The first column of what a statement returns, without nulls. */
+    List<String> values(Duration patience, String text) throws IOException {
+        var answer = ask(patience, connection -> {
+            var values = new ArrayList<String>();
+            try (var statement = connection.createStatement()) {
+                statement.setEscapeProcessing(false);
+                if (statement.execute(text)) {
+                    for (var rows = statement.getResultSet(); rows.next(); ) {
+                        Optional.ofNullable(rows.getString(1)).ifPresent(values::add);
+                    }
+                }
+            }
+            return values;
+        });
+        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+    }
+
     private <T> Answer<T> answered(Deadline deadline, Question<T> question) {
         try {
             var open = opened(deadline);
@@ -234,7 +269,7 @@ final class Sql implements AutoCloseable {
             try {
                 return connect(target, local);
             } catch (SQLException failed) {
-                if (!isWorthTcp(translated(failed))) {
+                if (target.from().isEmpty() || !isWorthTcp(translated(failed))) {
                     throw failed;
                 }
             }

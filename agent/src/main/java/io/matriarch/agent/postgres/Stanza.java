@@ -1,9 +1,8 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.SystemArchive.StoredBackup;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,14 +26,17 @@ record Stanza(List<Archive> archives, Optional<String> trouble) {
      * @param newestWal the newest WAL file
      * @param backups oldest first
      */
-    record Archive(String name, SystemIdentifier system, Optional<String> newestWal, List<Kept> backups) {
+    record Archive(
+            String name,
+            SystemIdentifier system,
+            Optional<String> newestWal,
+            List<StoredBackup> backups,
+            int major,
+            long segmentBytes) {
         Archive {
             backups = List.copyOf(backups);
         }
     }
-
-    /** A backup, and the timeline on which it was taken. */
-    record Kept(Backup backup, Timeline timeline) {}
 
     /** Of which nothing is known but why. */
     static Stanza troubled(String trouble) {
@@ -57,9 +59,16 @@ record Stanza(List<Archive> archives, Optional<String> trouble) {
                         ours.filter(system -> !system.equals(there.system())).isEmpty());
         return new ArchiveReport(
                 archive.map(Archive::backups).orElse(List.of()).stream()
-                        .map(Kept::backup)
+                        .filter(stored -> !stored.damaged())
+                        .map(StoredBackup::backup)
                         .toList(),
                 archive.flatMap(Archive::newestWal),
                 trouble);
+    }
+
+    /** The last backup of the current system. */
+    Optional<StoredBackup> newest() {
+        return current()
+                .flatMap(archive -> archive.backups().reversed().stream().findFirst());
     }
 }

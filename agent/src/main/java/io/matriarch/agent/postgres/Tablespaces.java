@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -86,6 +87,7 @@ final class Tablespaces {
 
     /** Deletes the files of that data directory in all its tablespaces; the locations stay. */
     void delete(Path directory) throws IOException {
+        freeze(directory, false);
         for (var target : links(directory).values()) {
             for (var own : locationOf(target).isPresent() ? List.of(target) : versions(target, major(directory))) {
                 files.deleteTree(own);
@@ -96,6 +98,23 @@ final class Tablespaces {
     private void move(Path from, Path to, Path data) throws IOException {
         for (var version : versions(from, major(data))) {
             files.rename(version, to.resolve(version.getFileName()));
+        }
+    }
+
+    /** While it is frozen, PostgreSQL can neither add nor remove a link. */
+    static void freeze(Path data, boolean frozen) throws IOException {
+        var links = data.resolve("pg_tblspc");
+        if (Files.isDirectory(links)) {
+            Files.setPosixFilePermissions(links, PosixFilePermissions.fromString(frozen ? "r-x------" : "rwx------"));
+        }
+    }
+
+    /** Finishes each DROP TABLESPACE that was replayed while it was frozen. */
+    static void unlinkDropped(Path data) throws IOException {
+        for (var link : links(data).entrySet()) {
+            if (versions(link.getValue(), major(data)).isEmpty()) {
+                Files.delete(link.getKey());
+            }
         }
     }
 

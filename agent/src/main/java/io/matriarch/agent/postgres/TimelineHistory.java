@@ -2,11 +2,14 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.recovery.internal.WalPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Through which timelines a server came to the one it is on.
@@ -104,5 +107,24 @@ public record TimelineHistory(List<Ancestor> ancestors, Timeline current) {
     /** Where the current timeline begins: 0/0 for the first. */
     public Lsn begin() {
         return ancestors.isEmpty() ? Lsn.ZERO : ancestors.getLast().leftAt();
+    }
+
+    List<SystemArchive.Fork> forks() {
+        return IntStream.range(0, ancestors.size())
+                .mapToObj(i -> new SystemArchive.Fork(
+                        i + 1 < ancestors.size() ? ancestors.get(i + 1).timeline() : current,
+                        ancestors.get(i).timeline(),
+                        ancestors.get(i).leftAt()))
+                .toList();
+    }
+
+    static TimelineHistory of(WalPath path) {
+        var steps = path.steps();
+        return new TimelineHistory(
+                IntStream.range(1, steps.size())
+                        .mapToObj(i -> new Ancestor(
+                                steps.get(i - 1).timeline(), steps.get(i).begin()))
+                        .toList(),
+                path.timeline());
     }
 }

@@ -120,7 +120,8 @@ class DamagedWalIT {
                         .storage()
                         .assess(
                                 primary.asUpstream(),
-                                Optional.of(new RecordedHistory(new Timeline(timeline), Optional.of(reliedOn)))))
+                                Optional.of(new RecordedHistory(
+                                        new Timeline(timeline), Optional.of(reliedOn), Optional.empty()))))
                 .wal()
                 .orElseThrow();
     }

@@ -29,39 +29,16 @@ class UnarchivedWalTest {
     }
 
     @Test
-    void whatIsNewerThanTheArchiveIsHandedIn() throws IOException {
-        marked(
-                "000000010000000000000004.done",
-                "000000010000000000000005.done",
-                "000000010000000000000006.done",
-                "000000010000000000000007.partial.ready",
-                "00000002.history.done");
-        assertThat(UnarchivedWal.handIn(data, "000000010000000000000004"))
-                .containsExactly("000000010000000000000005", "000000010000000000000006");
-        assertThat(marks())
-                .containsExactly(
-                        "000000010000000000000004.done",
-                        "000000010000000000000005.ready",
-                        "000000010000000000000006.ready",
-                        "000000010000000000000007.partial.ready",
-                        "00000002.history.done");
-    }
+    void aFileIsOfferedAgainOnlyIfItIsThereAndWasComplete() throws IOException {
+        marked("000000010000000000000004.done", "000000010000000000000005.done");
+        Files.createFile(data.resolve("pg_wal/000000010000000000000005"));
+        Files.createFile(data.resolve("pg_wal/000000010000000000000006"));
 
-    @Test
-    void theNewLeadersOwnWalHidesNoGap() throws IOException {
-        marked("000000010000000000000005.done", "000000020000000000000006.done", "000000020000000000000007.done");
-        assertThat(UnarchivedWal.handIn(data, "000000020000000000000006"))
-                .containsExactly("000000010000000000000005", "000000020000000000000007");
-    }
-
-    @Test
-    void findsTheGapBehindWhatWasArchived() throws IOException {
-        var wal = Files.createDirectories(data.resolve("pg_wal"));
-        for (var name : List.of("000000010000000100000001", "000000020000000100000002", "00000002.history")) {
-            Files.write(wal.resolve(name), new byte[16 << 20]);
-        }
-        assertThat(UnarchivedWal.afterGap(data, "000000010000000100000000")).isEmpty();
-        assertThat(UnarchivedWal.afterGap(data, "000000010000000100000007")).isEmpty();
-        assertThat(UnarchivedWal.afterGap(data, "0000000100000000000000FF")).contains("000000010000000100000001");
+        assertThat(UnarchivedWal.offerAgain(data, "000000010000000000000004")).isFalse();
+        assertThat(UnarchivedWal.offerAgain(data, "000000010000000000000005")).isTrue();
+        assertThat(UnarchivedWal.offerAgain(data, "000000010000000000000006"))
+                .as("a recycled file")
+                .isFalse();
+        assertThat(marks()).containsExactly("000000010000000000000004.done", "000000010000000000000005.ready");
     }
 }

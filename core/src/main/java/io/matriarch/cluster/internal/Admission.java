@@ -24,6 +24,10 @@ public enum Admission {
         BACKUP,
         /** Any change of the primary makes it void. */
         RESTORE,
+        /** A check, a drill, or a branch that is being restored. */
+        JOB,
+        /** A branch that accepts connections. */
+        BRANCH,
         INSTANCE_REMOVAL,
         /** Work that goes through the members while the cluster fails over as usual. */
         MEMBER_BY_MEMBER,
@@ -56,6 +60,8 @@ public enum Admission {
             case RESTART_OR_REINIT -> duringRestartOrReinit(requested, there);
             case BACKUP -> duringBackup(requested, there);
             case RESTORE -> duringRestore(requested, there);
+            case JOB -> duringJob(requested, there);
+            case BRANCH -> duringBranch(requested, there);
             case INSTANCE_REMOVAL -> duringInstanceRemoval(requested, there);
             case MEMBER_BY_MEMBER -> duringMemberByMember(requested);
             case ROTATION -> duringRotation(requested);
@@ -73,7 +79,7 @@ public enum Admission {
     private static Admission duringLeaderChange(Requested requested) {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, SWITCHOVER, FAILOVER -> BUSY;
-            case RESTART_OR_REINIT, REMOVE_INSTANCE, BACKUP, RESTORE -> BUSY;
+            case RESTART_OR_REINIT, REMOVE_INSTANCE, BACKUP, JOB, RESTORE -> BUSY;
             case UPGRADE, ROTATE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, PAUSE, RESUME -> ALLOWED;
             case NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
@@ -84,7 +90,7 @@ public enum Admission {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, BACKUP, RESTORE -> there ? BUSY : ALLOWED;
+            case RESTART_OR_REINIT, BACKUP, JOB, RESTORE -> there ? BUSY : ALLOWED;
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
@@ -96,6 +102,7 @@ public enum Admission {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
             case BACKUP, RESTORE -> there ? BUSY : ALLOWED;
+            case JOB -> ALLOWED;
             case REMOVE_INSTANCE, RESTART_OR_REINIT -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
@@ -106,10 +113,32 @@ public enum Admission {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, SWITCHOVER, RESTORE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, BACKUP -> there ? BUSY : ALLOWED;
+            case RESTART_OR_REINIT, BACKUP, JOB -> there ? BUSY : ALLOWED;
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, FAILOVER, PAUSE -> ALLOWED;
             case RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringJob(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, RELEASE, UPGRADE -> BUSY;
+            case JOB -> there ? BUSY : ALLOWED;
+            case REMOVE_CLUSTER -> SUPERSEDES;
+            case REMOVE_INSTANCE, RESTORE -> there ? SUPERSEDES : ALLOWED;
+            case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME -> ALLOWED;
+            case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+        };
+    }
+
+    private static Admission duringBranch(Requested requested, boolean there) {
+        return switch (requested) {
+            case RELEASE -> BUSY;
+            case REMOVE_CLUSTER -> SUPERSEDES;
+            case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
+            case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME, HANDS_OFF, UPGRADE -> ALLOWED;
+            case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
         };
     }
 
@@ -117,7 +146,7 @@ public enum Admission {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, BACKUP, RESTORE, REMOVE_INSTANCE -> there ? BUSY : ALLOWED;
+            case RESTART_OR_REINIT, BACKUP, JOB, RESTORE, REMOVE_INSTANCE -> there ? BUSY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
         };
@@ -129,7 +158,7 @@ public enum Admission {
             case UPGRADE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
-            case UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
         };
     }
 
@@ -139,7 +168,7 @@ public enum Admission {
             case UPGRADE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
-            case UPGRADE_DECISION, BACKUP, RESTORE -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, JOB, RESTORE -> ALLOWED;
         };
     }
 
@@ -149,7 +178,7 @@ public enum Admission {
             case RELEASE, RESUME, REMOVE_CLUSTER, FAILOVER -> BY_PHASE;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, PAUSE -> BUSY;
             case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, UPGRADE -> BUSY;
-            case UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> BUSY;
+            case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
         };
     }
 
@@ -159,7 +188,7 @@ public enum Admission {
             case REMOVE_CLUSTER -> SUPERSEDES;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
-            case BACKUP, RESTORE, ROTATE -> ALLOWED;
+            case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
         };
     }
 
@@ -168,7 +197,7 @@ public enum Admission {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, UPGRADE -> BUSY;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
-            case UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
         };
     }
 
@@ -178,7 +207,7 @@ public enum Admission {
             case FAILOVER -> BY_PHASE;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, RELEASE, SWITCHOVER -> BUSY;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> BUSY;
-            case DUE, UPGRADE, BACKUP, RESTORE, ROTATE -> BUSY;
+            case DUE, UPGRADE, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
         };
     }
 
@@ -188,7 +217,7 @@ public enum Admission {
             case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
-            case DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+            case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
         };
     }
 
@@ -199,7 +228,7 @@ public enum Admission {
             case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
-            case DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+            case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
         };
     }
 
@@ -209,7 +238,7 @@ public enum Admission {
             case REMOVE_CLUSTER -> BY_PHASE;
             case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER, PAUSE -> NOT_READY;
             case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
-            case UPGRADE, UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> NOT_READY;
+            case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
         };
     }
 
@@ -219,7 +248,7 @@ public enum Admission {
             case REMOVE_CLUSTER -> BY_PHASE;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER -> NOT_READY;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> NOT_READY;
-            case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, RESTORE, ROTATE -> NOT_READY;
+            case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
         };
     }
 }

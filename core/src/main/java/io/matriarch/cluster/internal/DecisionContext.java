@@ -1,6 +1,8 @@
 package io.matriarch.cluster.internal;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -19,6 +21,13 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
     /** For decisions that are only looked at. */
     public static DecisionContext preview(ClusterState state, Observations seen, Instant now) {
         return new DecisionContext(state, seen, now, () -> new OperationId("preview"));
+    }
+
+    /** A preview by a view; {@code now} counts only for one without live inputs. */
+    public static DecisionContext of(ClusterView view, Instant now) {
+        return view.live()
+                .map(live -> preview(view.state(), RecordedObservations.restore(live.observed()), live.at()))
+                .orElseGet(() -> preview(view.state(), Observations.none(now), now));
     }
 
     public Timings timings() {

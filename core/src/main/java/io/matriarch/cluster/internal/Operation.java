@@ -64,6 +64,11 @@ public interface Operation {
         return false;
     }
 
+    /** Whether it only waits for a time. Then {@code abort} without a name means another one, if any runs. */
+    default boolean isIdle() {
+        return false;
+    }
+
     /** Whether {@code other} is one of its steps. */
     default boolean includes(Operation other) {
         return false;

@@ -29,6 +29,8 @@ public enum Requested {
     UPGRADE_DECISION,
     BACKUP,
     RESTORE,
+    /** A check, a drill or a branch. */
+    JOB,
     ROTATE;
 
     public static Requested of(ClusterCommand command) {
@@ -51,6 +53,7 @@ public enum Requested {
                 upgrade.request() instanceof UpgradeRequest.Start ? UPGRADE : UPGRADE_DECISION;
             case ClusterCommand.Backup _ -> BACKUP;
             case ClusterCommand.Restore _ -> RESTORE;
+            case ClusterCommand.StartJob _ -> JOB;
             case ClusterCommand.Rotate _ -> ROTATE;
         };
     }

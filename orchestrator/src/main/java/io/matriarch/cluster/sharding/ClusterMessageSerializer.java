@@ -13,6 +13,8 @@ import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.Optional;
@@ -24,6 +26,8 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
     private static final String EXECUTE = "execute";
     private static final String GET_VIEW = "get-view";
     private static final String FIND_DRIFT = "find-drift";
+    private static final String READ_CATALOG = "read-catalog";
+    private static final String CATALOG = "catalog";
     private static final String DRIFT = "drift";
     private static final String ACCEPTED = "accepted";
     private static final String REFUSED = "refused";
@@ -50,6 +54,8 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
             case ClusterActor.GetView m -> GET_VIEW;
             case ClusterActor.FindDrift m -> FIND_DRIFT;
             case DriftReport m -> DRIFT;
+            case ClusterActor.ReadCatalog m -> READ_CATALOG;
+            case Catalog m -> CATALOG;
             case CommandAnswer.Accepted m -> ACCEPTED;
             case CommandAnswer.Refused m -> REFUSED;
             case ClusterView m -> VIEW;
@@ -73,6 +79,11 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                             json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
                         case ClusterActor.FindDrift m ->
                             json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
+                        case ClusterActor.ReadCatalog m ->
+                            json.createObjectNode()
+                                    .put("replyTo", refs.toSerializationFormat(m.replyTo()))
+                                    .put("instance", m.instance().value())
+                                    .put("archivesFirst", m.archivesFirst());
                         default -> message;
                     });
         } catch (IOException impossible) {
@@ -91,6 +102,14 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                 }
                 case GET_VIEW -> new ClusterActor.GetView(replyTo(json.readTree(bytes)));
                 case FIND_DRIFT -> new ClusterActor.FindDrift(replyTo(json.readTree(bytes)));
+                case READ_CATALOG -> {
+                    var tree = json.readTree(bytes);
+                    yield new ClusterActor.ReadCatalog(
+                            InstanceId.parse(tree.path("instance").asText()),
+                            tree.path("archivesFirst").asBoolean(),
+                            replyTo(tree));
+                }
+                case CATALOG -> json.readValue(bytes, Catalog.class);
                 case DRIFT -> json.readValue(bytes, DriftReport.class);
                 case ACCEPTED -> json.readValue(bytes, CommandAnswer.Accepted.class);
                 case REFUSED -> json.readValue(bytes, CommandAnswer.Refused.class);

@@ -17,6 +17,8 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,8 @@ public final class ShardedClusters implements ClusterGateway {
             EntityTypeKey.create(ClusterActor.Message.class, "cluster");
     /** A plan can do without. */
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(5);
+
+    private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(50);
 
     private final ClusterSharding sharding;
     private final EntityRequests requests;
@@ -110,6 +114,14 @@ public final class ShardedClusters implements ClusterGateway {
         return entity(cluster)
                 .ask(ClusterActor.FindDrift::new, DRIFT_PATIENCE)
                 .exceptionally(_ -> DriftReport.unknown("the request timed out"));
+    }
+
+    @Override
+    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst) {
+        return entity(instance.cluster())
+                .<Catalog>ask(
+                        replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo), CATALOG_TIMEOUT)
+                .exceptionally(_ -> Catalog.unknown("the request timed out"));
     }
 
     private CompletionStage<Optional<ClusterView>> look(ClusterName cluster) {

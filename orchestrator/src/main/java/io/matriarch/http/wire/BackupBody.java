@@ -53,13 +53,14 @@ public record BackupBody(
         var leader = state.leader()
                 .map(Leadership::instance)
                 .filter(id -> view.archives().containsKey(id));
-        var shared = state.settings().around().backups().flatMap(BackupSpec::s3);
+        var shared = state.settings().around().backups().filter(BackupSpec::isRemote);
         return shared.isPresent() && leader.isPresent()
                 ? Map.of(leader.get(), view.archives().get(leader.get()))
                 : view.archives();
     }
 
-    private static BackupBody of(String instance, Backup backup) {
+    /** As found on that instance. */
+    public static BackupBody of(String instance, Backup backup) {
         return new BackupBody(
                 instance,
                 backup.label(),

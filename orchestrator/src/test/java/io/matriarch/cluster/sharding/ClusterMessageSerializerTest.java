@@ -16,6 +16,8 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -69,6 +71,7 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.UpgradeMajor(
                         new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.StartJob(new SideJob.Check(), Optional.of(instance(2)), true),
                 new ClusterCommand.Restart(instance(1)),
                 new ClusterCommand.Maintain(
                         new Maintenance.RollingRestart(RestartScope.OUTDATED), Optional.of(Instant.EPOCH), true),
@@ -133,6 +136,11 @@ class ClusterMessageSerializerTest {
                 true);
         serialization.verifySerialization(
                 new ClusterActor.FindDrift(kit.<DriftReport>createTestProbe().getRef()), true);
+        serialization.verifySerialization(
+                new ClusterActor.ReadCatalog(
+                        instance(2), true, kit.<Catalog>createTestProbe().getRef()),
+                true);
+        serialization.verifySerialization(Catalog.unknown("timed out"), true);
         serialization.verifySerialization(new DriftReport(List.of("role app"), Optional.of("no answer")), true);
         serialization.verifySerialization(new ClusterView(aCluster().state(), 7, List.of()), true);
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 
@@ -17,7 +18,8 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = FromAgent.Upgrade.class, name = "upgrade"),
     @JsonSubTypes.Type(value = FromAgent.Rejected.class, name = "rejected"),
     @JsonSubTypes.Type(value = FromAgent.Requested.class, name = "requested"),
-    @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found")
+    @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found"),
+    @JsonSubTypes.Type(value = FromAgent.CatalogRead.class, name = "catalog")
 })
 public sealed interface FromAgent {
 
@@ -46,4 +48,7 @@ public sealed interface FromAgent {
 
     /** Answer to {@link ToAgent.FindDrift}. */
     record DriftFound(long question, DriftReport drift) implements FromAgent {}
+
+    /** Answer to {@link ToAgent.ReadCatalog}. */
+    record CatalogRead(long question, Catalog catalog) implements FromAgent {}
 }

@@ -7,6 +7,7 @@ import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
@@ -27,6 +28,8 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.RequestReport.class, name = "request-report"),
     @JsonSubTypes.Type(value = ToAgent.Upgrade.class, name = "upgrade"),
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
+    @JsonSubTypes.Type(value = ToAgent.ReadCatalog.class, name = "read-catalog"),
+    @JsonSubTypes.Type(value = ToAgent.Jobs.class, name = "jobs"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
 })
 public sealed interface ToAgent {
@@ -103,6 +106,16 @@ public sealed interface ToAgent {
      * @param question comes back with the answer
      */
     record FindDrift(long question) implements ToAgent {}
+
+    /**
+     * Read the backup repositories; answered by {@link FromAgent.CatalogRead}.
+     *
+     * @param archivesFirst whether a primary is to archive its current WAL segment before
+     */
+    record ReadCatalog(long question, boolean archivesFirst) implements ToAgent {}
+
+    /** The checks, drills and branches from now on. Repeated while there are any. */
+    record Jobs(JobOrders orders) implements ToAgent {}
 
     /**
      * End the agent and leave PostgreSQL as it is: another version takes over, or the instance was removed. Ignored while the

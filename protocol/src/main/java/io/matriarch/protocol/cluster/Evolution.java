@@ -1,8 +1,10 @@
 package io.matriarch.protocol.cluster;
 
 import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -32,6 +34,8 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEnded;
+import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
@@ -41,6 +45,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -61,6 +66,7 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.Epoch;
@@ -93,7 +99,7 @@ final class Evolution {
                 begin(state, new LeadershipChange.Bootstrap(e.operation(), e.epoch(), e.leader(), e.at()));
             case BootstrapCompleted e ->
                 lead(state.but().system(e.system()).build(), e.epoch(), e.leader(), e.timeline(), e.at());
-            case InstanceJoined e -> become(state, e.instance(), Membership.JOINED, e.at());
+            case InstanceJoined e -> become(IntegrityEvolution.on(state, e), e.instance(), Membership.JOINED, e.at());
             case InstanceHealthChanged e ->
                 state.but()
                         .with(e.instance(), instance -> instance.suffer(e.ailment()))
@@ -102,6 +108,12 @@ final class Evolution {
                 state.but()
                         .with(e.instance(), instance -> instance.recorded(e.rebuild()))
                         .build();
+            case JobStarted e -> IntegrityEvolution.on(state, e);
+            case BranchOpened e -> IntegrityEvolution.on(state, e);
+            case JobEnded e -> IntegrityEvolution.on(state, e);
+            case ArchiveGapFound e -> IntegrityEvolution.on(state, e);
+            case PageDamageChanged e -> IntegrityEvolution.on(state, e);
+            case SystemRestored e -> IntegrityEvolution.on(state, e);
             case InstanceRebuildRefused e ->
                 state.but()
                         .with(e.instance(), instance -> instance.recorded(e.rebuild()))

@@ -2,6 +2,7 @@ package io.matriarch.protocol.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param ailment what it suffers from although it runs
  * @param task what an operator, or the policy, wants done to it and is not done yet
  * @param lastRebuild the id of its last rewind or clone that is in the journal
+ * @param integrity its jobs, drills and damaged pages; absent if there are none
  */
 public record InstanceState(
         InstanceSpec spec,
@@ -21,7 +23,8 @@ public record InstanceState(
         Instant since,
         Optional<String> ailment,
         Optional<InstanceTask> task,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> lastRebuild) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> lastRebuild,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<IntegrityState> integrity) {
 
     /** Without a rewind or clone on record. */
     public InstanceState(
@@ -30,7 +33,7 @@ public record InstanceState(
             Instant since,
             Optional<String> ailment,
             Optional<InstanceTask> task) {
-        this(spec, membership, since, ailment, task, Optional.empty());
+        this(spec, membership, since, ailment, task, Optional.empty(), Optional.empty());
     }
 
     public InstanceId id() {
@@ -38,26 +41,41 @@ public record InstanceState(
     }
 
     InstanceState redeclared(InstanceSpec next) {
-        return new InstanceState(next, membership, since, ailment, task, lastRebuild);
+        return new InstanceState(next, membership, since, ailment, task, lastRebuild, integrity);
     }
 
     public InstanceState become(Membership next, Instant at) {
-        return next == membership ? this : new InstanceState(spec, next, at, ailment, task, lastRebuild);
+        return next == membership ? this : new InstanceState(spec, next, at, ailment, task, lastRebuild, integrity);
     }
 
     public InstanceState suffer(Optional<String> from) {
-        return new InstanceState(spec, membership, since, from, task, lastRebuild);
+        return new InstanceState(spec, membership, since, from, task, lastRebuild, integrity);
     }
 
     public InstanceState begin(InstanceTask next) {
-        return new InstanceState(spec, membership, since, ailment, Optional.of(next), lastRebuild);
+        return new InstanceState(spec, membership, since, ailment, Optional.of(next), lastRebuild, integrity);
     }
 
     public InstanceState finishTask() {
-        return new InstanceState(spec, membership, since, ailment, Optional.empty(), lastRebuild);
+        return new InstanceState(spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity);
     }
 
     InstanceState recorded(Rebuild rebuild) {
-        return new InstanceState(spec, membership, since, ailment, task, Optional.of(rebuild.id()));
+        return new InstanceState(spec, membership, since, ailment, task, Optional.of(rebuild.id()), integrity);
+    }
+
+    public IntegrityState integrityOrNone() {
+        return integrity.orElse(IntegrityState.NONE);
+    }
+
+    InstanceState with(IntegrityState next) {
+        return new InstanceState(
+                spec,
+                membership,
+                since,
+                ailment,
+                task,
+                lastRebuild,
+                Optional.of(next).filter(_ -> !next.equals(IntegrityState.NONE)));
     }
 }

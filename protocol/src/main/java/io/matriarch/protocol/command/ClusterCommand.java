@@ -3,6 +3,7 @@ package io.matriarch.protocol.command;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -37,6 +38,7 @@ public sealed interface ClusterCommand {
             case Reinit c -> "reinit";
             case Backup c -> "backup";
             case Restore c -> "restore";
+            case StartJob c -> c.work().word();
             case Rotate c -> "rotate";
             case Abort c -> "abort";
         };
@@ -147,4 +149,11 @@ public sealed interface ClusterCommand {
      * @param force accepts the loss that the operation states, and says that its unreachable hosts are off
      */
     record Abort(Optional<String> operation, boolean force) implements ClusterCommand {}
+
+    /**
+     * Start a check, a drill or a branch.
+     *
+     * @param instance where; if absent, a check goes through all members, and a copy is made on a standby that can read the repository
+     */
+    record StartJob(SideJob.Work work, Optional<InstanceId> instance, boolean dryRun) implements ClusterCommand {}
 }

@@ -2,6 +2,7 @@ package io.matriarch.protocol.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  *
  * @param timeline the primary's; no decision has given up anything on it
  * @param reliedOn the position on which the decision to promote it relied; absent after a bootstrap, a restore or an adoption
+ * @param replaces the system of another major version whose data a restore has given up
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record RecordedHistory(Timeline timeline, Optional<Lsn> reliedOn) {}
+public record RecordedHistory(Timeline timeline, Optional<Lsn> reliedOn, Optional<SystemIdentifier> replaces) {}

@@ -14,9 +14,14 @@ import java.util.Optional;
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record StorageReport(
-        Optional<WalDamage> damage, Optional<DiscardedWal> kept, boolean replaying, List<Rebuild> rebuilds) {
+        Optional<WalDamage> damage,
+        Optional<DiscardedWal> kept,
+        boolean replaying,
+        List<Rebuild> rebuilds,
+        Optional<IntegrityReport> integrity) {
 
-    public static final StorageReport NONE = new StorageReport(Optional.empty(), Optional.empty(), false, List.of());
+    public static final StorageReport NONE =
+            new StorageReport(Optional.empty(), Optional.empty(), false, List.of(), Optional.empty());
 
     public StorageReport {
         rebuilds = List.copyOf(rebuilds);
@@ -29,7 +34,20 @@ public record StorageReport(
 
     /** The part that the failover policy reads. */
     public StorageReport conditions() {
-        return new StorageReport(damage, kept, false, List.of());
+        return new StorageReport(
+                damage,
+                kept,
+                false,
+                List.of(),
+                IntegrityReport.damaged(integrityOrNone().pageDamage()).unlessEmpty());
+    }
+
+    public StorageReport with(IntegrityReport report) {
+        return new StorageReport(damage, kept, replaying, rebuilds, report.unlessEmpty());
+    }
+
+    public IntegrityReport integrityOrNone() {
+        return integrity.orElse(IntegrityReport.NONE);
     }
 
     /** Why {@code instance} does not follow the primary, and the commands that end that. */

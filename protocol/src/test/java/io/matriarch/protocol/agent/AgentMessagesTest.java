@@ -18,6 +18,9 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.job.JobOrders;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
@@ -27,6 +30,7 @@ import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +76,12 @@ class AgentMessagesTest {
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
                         new ToAgent.FindDrift(7),
+                        new ToAgent.ReadCatalog(7, true),
+                        new ToAgent.Jobs(new JobOrders(
+                                List.of(new SideJob(new OperationId("op-1"), new SideJob.Check(), Instant.EPOCH)),
+                                List.of(),
+                                List.of(),
+                                true)),
                         new ToAgent.Retire(true)),
                 Arrays.stream(ToAgent.Work.values())
                         .map(work -> new ToAgent.Perform(OPERATION, new Epoch(3), work, restorationFor(work))));
@@ -107,6 +117,7 @@ class AgentMessagesTest {
                 new FromAgent.Rejected(Optional.empty(), "not understood"),
                 new FromAgent.Upgrade(
                         new UpgradeMessage.Answer(OPERATION, StepResult.failed(UpgradeStep.LINK, "no space"))),
+                new FromAgent.CatalogRead(7, Catalog.unknown("timed out")),
                 new FromAgent.DriftFound(
                         7, new DriftReport(List.of("role app: CREATE ROLE"), Optional.of("no answer"))));
     }

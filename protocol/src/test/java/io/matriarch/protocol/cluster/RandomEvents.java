@@ -1,8 +1,10 @@
 package io.matriarch.protocol.cluster;
 
 import io.matriarch.protocol.event.AgentDecisionsImported;
+import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -34,6 +36,8 @@ import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEnded;
+import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.event.LeaderRecovered;
@@ -43,6 +47,7 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.event.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.PasswordRotationCompleted;
 import io.matriarch.protocol.event.PasswordRotationStarted;
@@ -63,6 +68,7 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
@@ -74,6 +80,9 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -83,6 +92,7 @@ import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeStep;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -305,6 +315,21 @@ final class RandomEvents {
                 new HandoverProgressed(
                         d.operationId(), HandoverStep.MOVE_STANDBY, Optional.of(d.id()), Optional.empty(), d.at());
             case 53 -> new HandoverEnded(d.operationId(), HandoverKind.FROM_PATRONI, Optional.empty(), d.at());
+            default -> ofIntegrity(d);
+        };
+    }
+
+    private static ClusterEvent ofIntegrity(Draw d) {
+        var result = JobResult.failed(Duration.ZERO, "wrong key");
+        return switch (d.kind()) {
+            case 60 ->
+                new JobStarted(d.operationId(), new SideJob.Drill(false, 1, List.of()), List.of(d.id()), "", d.at());
+            case 61 -> new BranchOpened(d.operationId(), d.id(), 15_432, result, d.at(), d.at());
+            case 62 -> new JobEnded(d.operationId(), d.id(), "drill", result, false, d.at());
+            case 63 ->
+                new ArchiveGapFound(d.id(), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), d.at());
+            case 64 -> new PageDamageChanged(d.id(), Optional.of("checksum failure"), d.at());
+            case 65 -> new SystemRestored(d.operationId(), d.id(), new SystemIdentifier("14"), 14, d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

@@ -33,6 +33,9 @@ final class OperationPlans {
     private static final List<Moment> ROLLOUT = List.of(
             Moment.ROLLOUT_STARTED, Moment.TASK_STARTED, Moment.TASK_COMPLETED, Moment.DECIDED, Moment.HANDED_OVER);
 
+    private static final List<OperatorCommand> JOBS =
+            List.of(OperatorCommand.CHECK, OperatorCommand.DRILL, OperatorCommand.BRANCH);
+
     private final Draw draw;
     private final List<PlannedFault> faults = new ArrayList<>();
 
@@ -42,12 +45,26 @@ final class OperationPlans {
 
     static List<PlannedFault> draw(Chance chance) {
         var plan = new OperationPlans(chance);
-        plan.disturb(plan.operation());
+        var phases = plan.operation();
+        plan.disturb(phases);
+        plan.addJob(new Draw(chance.of("plan jobs"), true, Duration.ZERO), phases);
         return plan.faults;
     }
 
+    /** A job runs beside any operation. It has random numbers of its own, so that it changes nothing else of a seed's plan. */
+    private void addJob(Draw own, List<Moment> phases) {
+        if (own.index(6) == 0) {
+            add(
+                    new Fault.Command(JOBS.get(own.index(JOBS.size()))),
+                    Duration.ZERO,
+                    new Cue(phases.get(own.index(phases.size())), own.soon()));
+        }
+    }
+
     static Fault anyCommand(Draw draw) {
-        var all = List.of(OperatorCommand.values());
+        var all = Stream.of(OperatorCommand.values())
+                .filter(command -> !JOBS.contains(command))
+                .toList();
         return new Fault.Command(all.get(draw.index(all.size())));
     }
 

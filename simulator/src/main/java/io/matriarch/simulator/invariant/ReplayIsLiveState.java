@@ -285,6 +285,8 @@ final class ReplayIsLiveState implements Checker {
                     ToAgent.Cancel _,
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
+                    ToAgent.ReadCatalog _,
+                    ToAgent.Jobs _,
                     ToAgent.Retire _ -> Optional.<String>empty();
             case ToAgent.Consider(var appeal) ->
                 appeal.withdrawn() ? Optional.<String>empty() : objection(told.orchestrator(), appeal);

@@ -71,6 +71,7 @@ final class StandInAgent {
                 reported = null;
                 poll();
             }
+            case ToAgent.ReadCatalog _, ToAgent.Jobs _ -> {}
             case ToAgent.FindDrift(var question) ->
                 channel.accept(new FromAgent.DriftFound(question, DriftReport.NONE));
             case ToAgent.Perform task ->

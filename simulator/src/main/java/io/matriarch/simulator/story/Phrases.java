@@ -148,6 +148,8 @@ final class Phrases {
                     ToAgent.Cancel _,
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
+                    ToAgent.ReadCatalog _,
+                    ToAgent.Jobs _,
                     ToAgent.Consider _,
                     ToAgent.Confirm _ -> Optional.empty();
         };
@@ -185,6 +187,7 @@ final class Phrases {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.StartJob _,
                     ClusterCommand.Resume _ -> command.word();
         };
     }

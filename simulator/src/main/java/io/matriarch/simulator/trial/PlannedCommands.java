@@ -1,9 +1,11 @@
 package io.matriarch.simulator.trial;
 
+import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Maintenance;
@@ -93,6 +95,9 @@ record PlannedCommands(World world) {
             case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
             case BACKUP -> new ClusterCommand.Backup(BackupType.FULL);
             case RESTORE -> new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal()));
+            case CHECK -> job(new SideJob.Check());
+            case DRILL -> job(new DrillHistory(world.state()).next());
+            case BRANCH -> job(new SideJob.Branch(Optional.empty(), SCHEDULED_IN, Optional.empty()));
             case ROTATE -> new ClusterCommand.Rotate();
             case ABORT -> new ClusterCommand.Abort(Optional.empty(), false);
         };
@@ -114,5 +119,9 @@ record PlannedCommands(World world) {
     private static ClusterCommand upgrade(boolean noFallback, boolean dryRun) {
         return new ClusterCommand.UpgradeMajor(
                 new UpgradeRequest.Start(NEXT_VERSION, Optional.empty(), noFallback, dryRun, false));
+    }
+
+    private static ClusterCommand job(SideJob.Work work) {
+        return new ClusterCommand.StartJob(work, Optional.empty(), false);
     }
 }

@@ -35,7 +35,10 @@ public enum OperatorCommand {
     BACKUP,
     RESTORE,
     ROTATE,
-    ABORT;
+    ABORT,
+    CHECK,
+    DRILL,
+    BRANCH;
 
     /** In plans: such as {@code rolling-restart}. */
     public String word() {

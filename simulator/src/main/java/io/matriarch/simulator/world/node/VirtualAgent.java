@@ -280,6 +280,8 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             } else if (channel.orchestrator.isPresent() && channels.contains(channel)) {
                 if (message instanceof ToAgent.Upgrade(var upgrade)) {
                     upgrades.receive(upgrade);
+                } else if (message instanceof ToAgent.Jobs(var orders)) {
+                    put(new Input.IntegritySeen(VirtualJobs.answer(orders)));
                 } else {
                     put(new Input.Received(channel.id, message));
                 }

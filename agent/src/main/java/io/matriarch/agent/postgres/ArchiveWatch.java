@@ -1,0 +1,190 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The agent's regular look at its repositories: it makes them ready for a primary, and finds what is missing in them. */
+final class ArchiveWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveWatch.class);
+    private static final Duration LONGEST_HANDOVER = Duration.ofSeconds(10);
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+
+    private final Home home;
+    private final ServerFiles files;
+    private final Ticker ticker;
+    private final Archiver archiver;
+    private final DataInspection inspection;
+    private final PageDamage damage;
+    private final BackupRetries retries;
+    private final Map<BackrestRepository, ArchiveComparison> comparisons = new ConcurrentHashMap<>();
+    private volatile Optional<Seen> seen = Optional.empty();
+
+    private record Seen(ArchiveHealth health, long generation) {}
+
+    ArchiveWatch(Home home, OsAccount account, Waiting waiting, BackupRetries retries) {
+        this.home = home;
+        this.retries = retries;
+        ticker = waiting.ticker();
+        files = new ServerFiles(account);
+        archiver = new Archiver(home, waiting);
+        inspection = DataInspection.of(home, account);
+        damage = new PageDamage(home, files);
+    }
+
+    /** As of the last look as primary. */
+    Optional<ArchiveHealth> health() {
+        return seen.map(last -> new ArchiveHealth(
+                last.health().gaps(),
+                last.health().backupNeeded().filter(_ -> retries.mayAsk(last.generation())),
+                last.health().damagedBackups(),
+                last.health().archivedAt()));
+    }
+
+    /** @param hasRoom whether WAL may be written to the repositories */
+    ArchiveReport asStandby(
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, boolean hasRoom) {
+        seen = Optional.empty();
+        if (hasRoom && !backups.isRemote()) {
+            archiveOwed(settings, repositories.getFirst());
+        }
+        return report(settings, repositories.getFirst().info());
+    }
+
+    ArchiveReport asPrimary(
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, boolean hasRoom) {
+        var generation = retries.generation();
+        var status = archiver.status(settings);
+        var system = inspection.system();
+        var troubles = new ArrayList<String>();
+        var reports = new ArrayList<ArchiveReport>();
+        var results = new ArrayList<ArchiveComparison.Result>();
+        var archives = hasRoom
+                && status.filter(known -> !known.off() && !known.failing()).isPresent();
+        comparisons.keySet().retainAll(repositories);
+        for (var repository : repositories) {
+            try {
+                reports.add(report(settings, hasRoom ? makeReady(settings, repository) : repository.info()));
+                if (status.isPresent() && system.isPresent()) {
+                    results.add(comparisons
+                            .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
+                            .compare(system.get(), status.get(), archives, backups.beginsByItself()));
+                }
+            } catch (IOException e) {
+                troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
+            }
+        }
+        status.ifPresent(known -> note(results, known, archives, generation));
+        if (results.size() == repositories.size()
+                && results.stream().allMatch(result -> result.backupNeeded().isEmpty())) {
+            retries.satisfied(generation);
+        }
+        var first = reports.stream().findFirst();
+        return new ArchiveReport(
+                first.map(ArchiveReport::backups).orElse(List.of()),
+                first.flatMap(ArchiveReport::archivedUpTo),
+                troubles.isEmpty()
+                        ? status.flatMap(known -> known.trouble(backups.archiveTimeout()))
+                        : Optional.of(String.join("; ", troubles)));
+    }
+
+    /** Another backup of damaged data would be damaged too. */
+    private void note(
+            List<ArchiveComparison.Result> results, Archiver.Status status, boolean archives, long generation) {
+        var needed = results.stream()
+                .filter(result -> archives
+                        && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
+                .flatMap(result -> result.backupNeeded().stream())
+                .findFirst();
+        seen = Optional.of(new Seen(
+                new ArchiveHealth(
+                        results.stream()
+                                .flatMap(result -> result.gaps().stream())
+                                .toList(),
+                        needed,
+                        results.stream()
+                                .flatMap(result -> result.damagedBackups().stream())
+                                .toList(),
+                        status.archivedAt()),
+                generation));
+    }
+
+    /** Also marks this instance as damaged if a backup of its files is. */
+    ArchiveReport report(ServerSettings settings, Stanza stanza) {
+        var system = inspection.system();
+        stanza.archives().stream()
+                .filter(archive -> system.equals(Optional.of(archive.system())))
+                .flatMap(archive -> archive.backups().stream())
+                .filter(stored -> stored.damaged()
+                        && stored.source()
+                                .equals(Optional.of(settings.instance().value())))
+                .forEach(stored -> damage.note(
+                        stored.backup().endedAt(),
+                        "backup %s found checksum errors"
+                                .formatted(stored.backup().label())));
+        return stanza.report(system);
+    }
+
+    /** Creates the stanza, or takes it over from the system that this one has replaced. Another one could archive nothing any more, so it has to be gone. */
+    Stanza makeReady(ServerSettings settings, BackrestRepository repository) throws IOException {
+        var stanza = repository.info();
+        var owner = stanza.current().map(Stanza.Archive::system);
+        var ours = inspection.system();
+        if (owner.isPresent() && owner.equals(ours)) {
+            return stanza;
+        }
+        if (owner.isEmpty() || ours.isEmpty()) {
+            repository.ask("stanza-create");
+        } else if (owner.equals(settings.former())) {
+            LOG.info("{} has backups of an earlier system with this name; they are kept", repository.name());
+            repository.ask("stanza-upgrade");
+        } else {
+            throw new IOException(
+                    "the repository belongs to another cluster named %s (system identifier %s); if that cluster no longer exists, run on this host (its backups are kept): %s"
+                            .formatted(
+                                    settings.instance().cluster(),
+                                    owner.get(),
+                                    String.join(" ", new BackrestFiles(home).command(settings, "stanza-upgrade"))));
+        }
+        return repository.info();
+    }
+
+    /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. */
+    private void archiveOwed(ServerSettings settings, BackrestRepository repository) {
+        var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
+        try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
+            var owed = UnarchivedWal.owed(home.data());
+            if (owed.isEmpty()
+                    || sql.values(ANSWER, "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")
+                            .isEmpty()) {
+                return;
+            }
+            for (var file : owed) {
+                if (deadline.hasPassed()) {
+                    return;
+                }
+                if (Files.exists(file) && Files.size(file) > 0) {
+                    repository.ask("--no-archive-async", "archive-push", file.toString());
+                }
+                UnarchivedWal.isArchived(file);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.info("cannot yet archive the WAL left from this server's time as primary: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes what is past its retention: only after a sound backup, and not while a backup is being restored. */
+final class BackupExpiry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
+    private static final Duration TIMEOUT = Duration.ofHours(6);
+
+    /** The orchestrator repeats a hold; this covers its restart. */
+    private static final Duration HOLD = Duration.ofMinutes(30);
+
+    private final Ticker ticker;
+
+    /** pgBackRest runs no backup beside an expiry. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Set<BackrestRepository> due = ConcurrentHashMap.newKeySet();
+    private volatile Deadline held;
+    private volatile boolean running;
+    private volatile Optional<String> failure = Optional.empty();
+
+    BackupExpiry(Ticker ticker) {
+        this.ticker = ticker;
+        held = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    void hold(boolean holds) {
+        held = Deadline.in(holds ? HOLD : Duration.ZERO, ticker);
+    }
+
+    /** Once this is false after a hold, nothing expires any more. */
+    boolean isRunning() {
+        return running;
+    }
+
+    Optional<String> failure() {
+        return failure;
+    }
+
+    /** Runs a backup, which calls {@link #allow} for each repository that has got a sound one; then the expiry. */
+    Outcome after(Supplier<Outcome> backup) {
+        try {
+            lock.lockInterruptibly();
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+            return new Outcome.Failed("cancelled");
+        }
+        try {
+            due.clear();
+            var outcome = backup.get();
+            expire();
+            return outcome;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void allow(BackrestRepository repository) {
+        due.add(repository);
+    }
+
+    /** Catches up after a hold, without blocking. */
+    void resume(List<BackrestRepository> declared) {
+        due.retainAll(declared);
+        if (!due.isEmpty() && held.hasPassed()) {
+            Thread.ofVirtual().name("expire").start(() -> {
+                if (lock.tryLock()) {
+                    try {
+                        expire();
+                    } finally {
+                        lock.unlock();
+                    }
+                }
+            });
+        }
+    }
+
+    private void expire() {
+        running = true;
+        for (var repository : List.copyOf(due)) {
+            if (held.hasPassed()) {
+                try {
+                    repository.run(TIMEOUT, List.of("expire"));
+                    due.remove(repository);
+                } catch (IOException e) {
+                    failure = Optional.of(
+                            "old backups in %s do not expire: %s".formatted(repository.name(), e.getMessage()));
+                    LOG.warn("{}", failure.orElseThrow());
+                }
+            }
+        }
+        failure = failure.filter(_ -> !due.isEmpty());
+        running = false;
+    }
+}

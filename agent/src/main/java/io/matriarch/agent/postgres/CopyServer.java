@@ -1,0 +1,149 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** PostgreSQL on the restored copy of a job. It archives nothing, runs no subscription or background worker, and shares no file with the member's server. */
+final class CopyServer {
+
+    private static final Duration START = Duration.ofMinutes(30);
+
+    private static final List<String> ISOLATED = List.of(
+            "archive_mode=off",
+            "archive_command=",
+            "restore_command=",
+            "primary_conninfo=",
+            "synchronous_standby_names=",
+            "max_wal_senders=0",
+            "max_worker_processes=0",
+            "max_logical_replication_workers=0",
+            "wal_keep_size=0",
+            "max_wal_size=2GB",
+            "shared_buffers=128MB",
+            "huge_pages=off",
+            "maintenance_work_mem=128MB",
+            "logging_collector=off",
+            "log_destination=stderr",
+            "lc_messages=C",
+            "restart_after_crash=on",
+            "ignore_checksum_failure=off",
+            "zero_damaged_pages=off");
+
+    private final JobRun run;
+    private final JobDirectory directory;
+    private final ServerFiles files;
+    private final Postmaster postmaster;
+    private final Programs programs;
+
+    CopyServer(JobRun run, int niceness) throws IOException {
+        this.run = run;
+        directory = run.directory();
+        var host = run.host();
+        files = host.files();
+        postmaster = new Postmaster(
+                host.at(niceness),
+                directory.data(),
+                directory.root().resolve("postgresql.log"),
+                new Processes(directory.data(), host.waiting()),
+                host.waiting());
+        programs = Programs.require(
+                host.home(),
+                Integer.parseInt(
+                        Files.readString(directory.data().resolve("PG_VERSION")).strip()));
+    }
+
+    Programs programs() {
+        return programs;
+    }
+
+    /** On a socket that only the server's account can reach. */
+    void startPrivate() throws IOException {
+        var access = directory.root().resolve("pg_hba.conf");
+        files.write(access, "local all %s trust\n".formatted(Configuration.SUPERUSER));
+        var settings = new ArrayList<>(ISOLATED);
+        settings.addAll(List.of(
+                "listen_addresses=",
+                "port=" + JobDirectory.PORT,
+                "ssl=off",
+                "autovacuum=off",
+                "cluster_name=copy-" + directory.id(),
+                "hba_file=" + access,
+                "unix_socket_directories=" + files.socketDirectory(directory.root(), JobDirectory.PORT),
+                "external_pid_file=" + directory.root().resolve("pid")));
+        if (programs.major() == 14) {
+            settings.add("stats_temp_directory=pg_stat_tmp");
+        }
+        append("postgresql.conf", List.of("data_directory=" + directory.data()));
+        configure(settings);
+        start();
+    }
+
+    /** @param settings each {@code name=value}; they override the backup's and earlier ones */
+    void configure(List<String> settings) throws IOException {
+        append("postgresql.auto.conf", settings);
+    }
+
+    private void append(String name, List<String> settings) throws IOException {
+        var file = directory.data().resolve(name);
+        Files.writeString(
+                file,
+                settings.stream()
+                        .map(setting -> setting.split("=", 2))
+                        .map(pair -> pair[0] + " = " + Quoting.setting(pair[1]))
+                        .collect(Collectors.joining("\n", "\n", "\n")),
+                StandardOpenOption.APPEND,
+                LinkOption.NOFOLLOW_LINKS);
+        ServerFiles.sync(file);
+    }
+
+    /** Does nothing if it runs. */
+    void start() throws IOException {
+        if (postmaster.running().isPresent() || postmaster.adopt()) {
+            return;
+        }
+        postmaster.kill();
+        if (postmaster.start(programs, postmaster.fences()) instanceof Outcome.Failed(var why)) {
+            throw new IOException("the copy does not start: " + why);
+        }
+        var waiting = run.host().waiting();
+        if (!waiting.until(
+                        waiting.deadline(START),
+                        Duration.ofMillis(50),
+                        () -> postmaster.running().isEmpty() || isReady())
+                || postmaster.running().isEmpty()) {
+            throw new IOException("the copy does not accept connections");
+        }
+    }
+
+    private boolean isReady() {
+        try {
+            return Files.readString(directory.data().resolve("postmaster.pid"))
+                    .strip()
+                    .endsWith("ready");
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    void stop() throws IOException {
+        postmaster.signal(Signal.INT);
+        if (!postmaster.awaitExit(run.host().waiting().deadline(START))) {
+            throw new IOException("the copy does not shut down");
+        }
+    }
+
+    /** While it is private. No event trigger fires. */
+    Sql connect(String database, String options) {
+        return new Sql(
+                () -> Sql.Target.copy(
+                        run.settings(), directory.socket(), database, " -c session_replication_role=replica" + options),
+                run.host().waiting().ticker());
+    }
+}

@@ -1,0 +1,28 @@
+package io.matriarch.agent.postgres.internal;
+
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.job.JobOrders;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** What an agent does beside its decisions to know that data and backups are sound: checks, drills, branches, and reading the repositories. */
+public interface IntegrityWork {
+
+    /** Takes up the jobs that an earlier agent has left. {@code listener} hears the first report before this returns, and each change later. */
+    void start(Supplier<ServerSettings> settings, BooleanSupplier serverAnswers, Consumer<IntegrityReport> listener);
+
+    /** Does not block. */
+    void order(JobOrders orders);
+
+    /** Blocks for less than a minute. */
+    Catalog catalog(ServerSettings settings, boolean archivesFirst);
+
+    /** The agent ends. Branches keep running for the next one. */
+    void stop();
+
+    /** The instance has left its cluster: stops and deletes all jobs. */
+    void dropAll();
+}

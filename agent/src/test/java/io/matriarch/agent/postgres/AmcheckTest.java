@@ -1,0 +1,30 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class AmcheckTest {
+
+    @Test
+    void onlyCorruptionCountsAsDamage() {
+        var report = Amcheck.Report.parse("""
+        heap table "app.public.a", block 3, offset 2:
+            xmin 9 precedes relation freeze threshold 0:700
+        btree index "app.public.b":
+            ERROR:  XX002: item order invariant violated for index "b"
+            DETAIL:  Lower index tid=(1,2)
+        query was: SELECT 1
+        heap table "app.public.dropped":
+            ERROR:  XX000: could not open relation with OID 16400
+        btree index "app.public.c":
+            ERROR:  40001: canceling statement due to conflict with recovery
+        """);
+
+        assertThat(report.damage())
+                .containsExactly(
+                        "heap table \"app.public.a\", block 3, offset 2: xmin 9 precedes relation freeze threshold 0:700",
+                        "btree index \"app.public.b\": item order invariant violated for index \"b\"");
+        assertThat(report.unchecked()).singleElement().asString().contains("conflict with recovery");
+    }
+}

@@ -1,0 +1,102 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.job.JobOrders;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Gaps in the archive and damaged pages, on a real server. */
+final class IntegrityIT {
+
+    @Test
+    void walThatTheRepositoryLosesIsArchivedAgainOrElseAsksForABackup() throws IOException {
+        try (var cluster = new JobFixture()) {
+            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            var segment = cluster.archiveSegment();
+            cluster.archiveSegment();
+            var file = cluster.stored(segment + "-");
+            Files.delete(file);
+            cluster.look();
+            cluster.archiveSegment();
+            assertThat(file).exists();
+            await(
+                    cluster,
+                    health -> health.gaps().isEmpty() && health.backupNeeded().isEmpty());
+
+            Files.delete(file);
+            Files.delete(cluster.primary.home().data().resolve("pg_wal").resolve(segment));
+            await(
+                    cluster,
+                    health -> health.gaps().equals(List.of(new ArchiveHealth.Gap("repo1", segment, true)))
+                            && health.backupNeeded().isPresent());
+
+            Herd.assertDone(cluster.backUp(BackupType.INCR));
+            await(
+                    cluster,
+                    health -> health.gaps().equals(List.of(new ArchiveHealth.Gap("repo1", segment, false)))
+                            && health.backupNeeded().isEmpty());
+
+            var location = cluster.primary.home().directory().resolve("later");
+            new ServerFiles(Herd.account()).directory(location);
+            cluster.primary.execute(
+                    "CREATE TABLESPACE later LOCATION '%s'".formatted(location),
+                    "CREATE UNLOGGED TABLE hot TABLESPACE later AS SELECT 1",
+                    "CHECKPOINT");
+            assertThat(cluster.drill(true).problem())
+                    .contains("a tablespace was created after backup "
+                            + cluster.look().backups().getLast().label());
+            assertThat(cluster.primary.home().data().resolve(cluster.fileOf("hot")))
+                    .hasSize(8192);
+        }
+    }
+
+    @Test
+    void aDamagedPageFailsTheBackupWhichExpiresNothingUntilACheckFindsTheServerSound() throws IOException {
+        try (var cluster = new JobFixture()) {
+            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            var sound = cluster.look().backups();
+            JobFixture.flipByte(cluster.primary.home().data().resolve(cluster.fileOf("ledger")));
+
+            assertThat(cluster.backUp(BackupType.FULL)).asString().contains("has pages with checksum errors");
+            assertThat(cluster.look().backups()).isEqualTo(sound);
+            await(
+                    cluster,
+                    health -> health.damagedBackups().size() == 1
+                            && cluster.report.pageDamage().isPresent());
+            assertThat(cluster.run(new SideJob.Check()).problem())
+                    .as("although shared buffers have the sound page")
+                    .contains(cluster.fileOf("ledger"));
+
+            cluster.primary.execute("DROP TABLE ledger", "CHECKPOINT");
+            assertThat(cluster.run(new SideJob.Check()).problem()).isEmpty();
+            cluster.work.order(new JobOrders(List.of(), List.of(), List.of(), true));
+            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            await(
+                    cluster,
+                    health -> health.damagedBackups().isEmpty()
+                            && cluster.report.pageDamage().isEmpty());
+            assertThat(cluster.look().backups()).as("while a copy is restored").containsAll(sound);
+            cluster.work.order(JobOrders.NONE);
+            Eventually.asserting(
+                    Herd.LIMIT, () -> assertThat(cluster.look().backups()).doesNotContain(sound.getFirst()));
+        }
+    }
+
+    private static void await(JobFixture cluster, Predicate<ArchiveHealth> expected) {
+        cluster.look();
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(cluster.report.archive().filter(expected))
+                        .as("%s", cluster.report)
+                        .isPresent());
+    }
+}

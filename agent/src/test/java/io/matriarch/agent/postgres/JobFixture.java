@@ -1,0 +1,163 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.IntegrityWork;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.BackupSecrets;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.job.JobOrders;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.JobStatus;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.BundleSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DrillSpec;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** One real primary with an encrypted repository, and an orchestrator's part in its jobs. */
+final class JobFixture implements AutoCloseable {
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final BackupSpec ENCRYPTED = new BackupSpec(
+            Optional.empty(),
+            2,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new BundleSpec(Optional.of(65_536L), Optional.empty())),
+            Optional.of(1),
+            Optional.empty());
+
+    final Herd herd = Herd.of(
+            1,
+            "",
+            ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
+            new TreeMap<>(),
+            new BackupSecrets(Optional.empty(), Optional.of(new Secret("right-key"))));
+    final Herd.Animal primary = herd.member(1);
+    final Backrest backups = new Backrest(primary.home(), Herd.account(), Ticker.system());
+    final IntegrityWork work = backups.integrity().orElseThrow();
+    volatile IntegrityReport report = IntegrityReport.NONE;
+    private int jobs;
+
+    JobFixture() {
+        herd.bootstrap(1);
+        work.start(primary::settings, () -> true, told -> report = told);
+        primary.execute(
+                "CREATE TABLE ledger AS SELECT g AS id, md5(g::text) AS note FROM generate_series(1, 5000) g",
+                "CREATE INDEX ledger_id ON ledger (id)",
+                "VACUUM FREEZE ledger");
+    }
+
+    Outcome backUp(BackupType type) {
+        return backups.take(primary.settings(), type, _ -> {});
+    }
+
+    ArchiveReport look() {
+        return backups.look(primary.settings(), true);
+    }
+
+    JobResult drill(boolean oldest, String... assertions) {
+        return run(new SideJob.Drill(
+                oldest,
+                1,
+                Stream.of(assertions)
+                        .map(sql -> new DrillSpec.Assertion(new DatabaseName("postgres"), sql))
+                        .toList()));
+    }
+
+    /** To its end; nothing of it may be left. */
+    JobResult run(SideJob.Work what) {
+        var result = until(what, status -> status.result().isPresent()).result().orElseThrow();
+        assertThat(leftovers()).isEmpty();
+        dropAll();
+        return result;
+    }
+
+    JobStatus until(SideJob.Work what, Predicate<JobStatus> reached) {
+        var job = new SideJob(new OperationId("job-" + ++jobs), what, Instant.EPOCH);
+        Eventually.asserting(LIMIT, () -> {
+            work.order(new JobOrders(List.of(job), report.prepared(), List.of(job), true));
+            assertThat(report.job(job.id()).filter(reached)).as("%s", report).isPresent();
+        });
+        return report.job(job.id()).orElseThrow();
+    }
+
+    void dropAll() {
+        Eventually.asserting(LIMIT, () -> {
+            work.order(JobOrders.NONE);
+            assertThat(report.jobs()).isEmpty();
+        });
+    }
+
+    List<Path> leftovers() {
+        try {
+            return ServerFiles.siblings(primary.home().data(), ".");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the name of the segment. */
+    String archiveSegment() {
+        primary.execute("INSERT INTO ledger VALUES (0)");
+        var name = primary.query("SELECT pg_walfile_name(pg_switch_wal())");
+        Eventually.asserting(
+                LIMIT,
+                () -> assertThat(primary.home().data().resolve("pg_wal/archive_status/" + name + ".done"))
+                        .exists());
+        return name;
+    }
+
+    /** The last file of the repository whose path has that part. */
+    Path stored(String part) throws IOException {
+        return repository().stream()
+                .filter(file -> file.toString().contains(part))
+                .toList()
+                .getLast();
+    }
+
+    List<Path> repository() throws IOException {
+        try (var tree = Files.walk(primary.home().directory().resolve("backup"))) {
+            return tree.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    String fileOf(String relation) {
+        return primary.query("SELECT pg_relation_filepath('%s')".formatted(relation));
+    }
+
+    /** A second call repairs the file. */
+    static void flipByte(Path file) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2 + 3000] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Override
+    public void close() {
+        work.dropAll();
+        work.stop();
+        herd.close();
+    }
+}

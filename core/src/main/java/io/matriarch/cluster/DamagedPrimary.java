@@ -1,0 +1,50 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.IntegrityState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A failover promotes a member with damaged pages if only that one has every commit. It hands over once a sound standby has caught up. */
+final class DamagedPrimary {
+
+    /** Also the pause after a switchover that was aborted. */
+    private static final Duration SETTLED = Duration.ofMinutes(1);
+
+    private DamagedPrimary() {}
+
+    static List<ClusterEvent> events(
+            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
+        var wasPromotedDamaged = damage(state, leader.instance())
+                .filter(found -> found.at().isBefore(leader.since()))
+                .isPresent();
+        if (!wasPromotedDamaged || state.paused() || now.isBefore(leader.since().plus(SETTLED))) {
+            return List.of();
+        }
+        var decision = OwnAccord.decide(
+                state,
+                new ClusterCommand.Switchover(Optional.empty()),
+                leader.instance() + " has damaged pages",
+                seen,
+                now,
+                ids);
+        return decision instanceof Decision.Accepted(var _, var events)
+                        && events.getLast() instanceof SwitchoverStarted started
+                        && damage(state, started.to()).isEmpty()
+                ? events
+                : List.of();
+    }
+
+    private static Optional<IntegrityState.Finding> damage(ClusterState state, InstanceId id) {
+        return state.instance(id).flatMap(instance -> instance.integrityOrNone().pageDamage());
+    }
+}

@@ -1,0 +1,197 @@
+package io.matriarch.cluster.internal.job;
+
+import io.matriarch.cluster.Decision;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.JobStarted;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.recovery.internal.ScratchSpace;
+import io.matriarch.text.Amounts;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Whether a check, a drill or a branch may start, and where. */
+public record JobDecider(DecisionContext context, ClusterCommand.StartJob command) {
+
+    private static final int MOST_BRANCHES = 8;
+
+    /** The instances on which it would run. */
+    public List<InstanceId> targets() {
+        if (command.instance().isPresent()) {
+            return List.of(command.instance().get());
+        }
+        if (command.work() instanceof SideJob.Check) {
+            return context.members(this::runs);
+        }
+        var ofPrimary = context.state()
+                .leader()
+                .map(leader -> backupsOn(leader.instance()))
+                .orElse(List.of());
+        return hosts(context).stream()
+                .filter(id -> context.state().isLedBy(id) || !Collections.disjoint(backupsOn(id), ofPrimary))
+                .min(Comparator.comparing(id -> lackOfSpace(id).isPresent()))
+                .stream()
+                .toList();
+    }
+
+    /** The hosts for a copy, the best first: standbys without a job, among them those that are never promoted; the primary last. */
+    public static List<InstanceId> hosts(DecisionContext context) {
+        return context.state().instances().values().stream()
+                .filter(member -> context.seen().node(member.id()).isAttached())
+                .sorted(Comparator.comparing(
+                                (InstanceState member) -> context.state().isLedBy(member.id()))
+                        .thenComparing(member -> !runsOn(context, member.id()))
+                        .thenComparing(member -> member.integrityOrNone().jobs().size())
+                        .thenComparing(member -> member.spec().mayLead()))
+                .map(InstanceState::id)
+                .toList();
+    }
+
+    public Decision decide() {
+        var targets = targets();
+        var obstacle = obstacle(targets);
+        if (obstacle.isPresent()) {
+            return new Decision.Refused(new Refusal.NotReady(context.state().name(), obstacle.get()));
+        }
+        var id = context.ids().next();
+        return new Decision.Accepted(
+                Optional.of(id), List.of(new JobStarted(id, command.work(), targets, plan(targets), context.now())));
+    }
+
+    private Optional<String> obstacle(List<InstanceId> targets) {
+        if (context.state().leader().isEmpty() || targets.isEmpty()) {
+            return Optional.of("none of its instances is running and reachable");
+        }
+        var host = targets.getFirst();
+        if (!context.seen().node(host).isAttached()) {
+            return Optional.of("the agent of %s is unreachable".formatted(host));
+        }
+        return switch (command.work()) {
+            case SideJob.Check _ -> unless(runs(host), "PostgreSQL is not running on " + host);
+            case SideJob.Drill drill -> obstacleToCopy(host, drill.repository()).or(() -> obstacleToRestorePoint(host));
+            case SideJob.Branch branch ->
+                obstacleToCopy(host, 1)
+                        .or(() -> obstacleToRestorePoint(host)
+                                .filter(_ -> branch.restoration().isEmpty()))
+                        .or(() -> obstacleToBranch(branch));
+        };
+    }
+
+    private Optional<String> obstacleToCopy(InstanceId host, int repository) {
+        var backups = context.state().settings().around().backups();
+        return unless(!context.state().isStandby(), "it is a standby cluster, which takes no backups")
+                .or(() -> unless(
+                        backups.isPresent(),
+                        "its inventory declares no backups (pgbackrest_enabled, pgbackrest_method)"))
+                .or(() -> unless(
+                        repository <= backups.orElseThrow().repositories(), "it has no repository " + repository))
+                .or(() -> lackOfSpace(host));
+    }
+
+    /** An unreadable repository is no obstacle: the drill is to fail on record. */
+    private Optional<String> obstacleToRestorePoint(InstanceId host) {
+        var isEmpty = Stream.of(host, context.state().leader().orElseThrow().instance())
+                .allMatch(id -> archiveOn(id)
+                        .filter(archive ->
+                                archive.backups().isEmpty() && archive.trouble().isEmpty())
+                        .isPresent());
+        return unless(context.primaryServes(), "its primary accepts no writes, so no restore point can be created")
+                .or(() -> unless(!isEmpty || !command.dryRun(), "there is no backup yet"));
+    }
+
+    private Optional<String> obstacleToBranch(SideJob.Branch branch) {
+        var branches = JobOperation.in(context)
+                .filter(operation -> operation.kind().equals(branch.word()))
+                .count();
+        return unless(
+                        branches < MOST_BRANCHES,
+                        "it has %d branches, which is the limit; drop one first".formatted(MOST_BRANCHES))
+                .or(() -> branch.port()
+                        .filter(port -> port == context.state().settings().port())
+                        .map("port %d is that of its servers"::formatted));
+    }
+
+    private static Optional<String> unless(boolean holds, String why) {
+        return holds ? Optional.empty() : Optional.of(why);
+    }
+
+    /** The agent checks again, with the backup that it has chosen and its WAL. */
+    private Optional<String> lackOfSpace(InstanceId host) {
+        var bytes = likelyBackup(host).map(ArchiveReport.Backup::bytes).orElse(0L);
+        return context.seen()
+                .node(host)
+                .postgres()
+                .flatMap(server -> server.supplies().dataDisk())
+                .flatMap(disk -> ScratchSpace.lack(disk, bytes, ScratchSpace.reserve(disk)))
+                .map(why -> host + " has " + why);
+    }
+
+    private Optional<ArchiveReport.Backup> likelyBackup(InstanceId host) {
+        var label = command.work() instanceof SideJob.Branch branch
+                ? branch.restoration().flatMap(Restoration::backup)
+                : Optional.<String>empty();
+        var backups = command.work() instanceof SideJob.Drill drill && drill.oldest()
+                ? backupsOn(host)
+                : backupsOn(host).reversed();
+        return backups.stream()
+                .filter(backup -> label.map(backup.label()::equals).orElse(true))
+                .findFirst();
+    }
+
+    private String plan(List<InstanceId> targets) {
+        var size = likelyBackup(targets.getFirst())
+                .map(backup -> " (about %s)".formatted(Amounts.bytes(backup.bytes())))
+                .orElse("");
+        return switch (command.work()) {
+            case SideJob.Check _ ->
+                "create the extension amcheck where it is missing, run pg_amcheck and verify the page checksums"
+                        + context.members(id -> command.instance().isEmpty() && !runs(id)).stream()
+                                .map("; %s is left out: it is stopped or unreachable"::formatted)
+                                .collect(Collectors.joining());
+            case SideJob.Drill drill ->
+                "restore the %s backup of repo%d%s to a new restore point, run pg_amcheck, pg_checksums and %d assertions, and delete the copy"
+                        .formatted(
+                                drill.oldest() ? "oldest" : "newest",
+                                drill.repository(),
+                                size,
+                                drill.assertions().size());
+            case SideJob.Branch branch ->
+                "restore a copy%s to %s, and keep it running for %s"
+                        .formatted(
+                                size,
+                                branch.restoration().map(Restoration::sentence).orElse("the present"),
+                                Amounts.duration(branch.ttl()));
+        };
+    }
+
+    private boolean runs(InstanceId id) {
+        return runsOn(context, id);
+    }
+
+    private static boolean runsOn(DecisionContext context, InstanceId id) {
+        return context.seen()
+                .node(id)
+                .word()
+                .filter(report -> report.postgres().state() == PostgresReport.ServerState.RUNNING)
+                .isPresent();
+    }
+
+    private List<ArchiveReport.Backup> backupsOn(InstanceId id) {
+        return archiveOn(id).map(ArchiveReport::backups).orElse(List.of());
+    }
+
+    private Optional<ArchiveReport> archiveOn(InstanceId id) {
+        return context.seen().node(id).word().flatMap(AgentReport::archive);
+    }
+}

@@ -1,0 +1,231 @@
+package io.matriarch.recovery.internal;
+
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses host, repository, backup and timeline for a recovery target, or says why there are none.
+ *
+ * @param catalogs the preferred host first
+ * @param isOurs whether that archive is of this cluster, and not of an earlier one of its name
+ */
+public record RestorePlanner(
+        SequencedMap<InstanceId, Catalog> catalogs, TimelineLog log, Predicate<SystemArchive> isOurs) {
+
+    /** The answer. */
+    public sealed interface Choice {
+        /** @param plans the best first; never none */
+        record Found(List<RestorePlan> plans) implements Choice {}
+
+        record None(String why) implements Choice {}
+    }
+
+    /** A condition on plans, and the refusal if it leaves none, in terms of the best that was left before. */
+    private record Condition(Predicate<RestorePlan> holds, Function<RestorePlan, String> refusal) {}
+
+    /** Every backup of this cluster, each with the WAL of its own timeline. */
+    public List<RestorePlan> backups() {
+        return all().filter(plan -> isOurs.test(plan.archive())).toList();
+    }
+
+    private Stream<RestorePlan> all() {
+        var plans = Stream.<RestorePlan>builder();
+        catalogs.forEach((host, catalog) -> {
+            for (var repository : catalog.repositories()) {
+                for (var archive : repository.archives()) {
+                    archive.backups()
+                            .forEach(stored -> plans.add(new RestorePlan(
+                                    host, repository.name(), stored, WalPath.to(stored.timeline(), archive))));
+                }
+            }
+        });
+        return plans.build();
+    }
+
+    /** The hosts and repositories that could not be read, each with the reason. */
+    public List<String> problems() {
+        var problems = new ArrayList<String>();
+        catalogs.forEach((host, catalog) -> {
+            catalog.problem().ifPresent(why -> problems.add(host + ": " + why));
+            catalog.repositories()
+                    .forEach(repository -> repository
+                            .problem()
+                            .ifPresent(why -> problems.add("%s on %s: %s".formatted(repository.name(), host, why))));
+        });
+        return problems;
+    }
+
+    public Choice plan(Restoration asked) {
+        var named = all().filter(plan ->
+                        asked.backup().map(plan.backup().label()::equals).orElse(true))
+                .toList();
+        var ours = named.stream().filter(plan -> isOurs.test(plan.archive())).toList();
+        if (ours.isEmpty()) {
+            return none(asked.backup()
+                    .map(label -> named.isEmpty()
+                            ? "there is no backup " + label
+                            : "backup %s belongs to an earlier cluster named %s: restore it into a new cluster (pg_pitr)"
+                                    .formatted(label, named.getFirst().host().cluster()))
+                    .orElse("there is no backup"));
+        }
+        var earlier = ours.stream()
+                .filter(plan -> endsBefore(plan.backup(), asked.target()))
+                .toList();
+        if (earlier.isEmpty()) {
+            return none("there is no backup%s from before %s"
+                    .formatted(
+                            asked.backup().map(" %s"::formatted).orElse(""),
+                            asked.target().sentence()));
+        }
+        var plans = earlier.stream()
+                .flatMap(plan -> onTargetTimelines(plan, asked))
+                .sorted(bestFirst(asked.target()))
+                .toList();
+        if (plans.isEmpty()) {
+            return none("no backup is known to lie on the timeline history of %s; name another timeline with --timeline"
+                    .formatted(asked.sentence()));
+        }
+        for (var condition : conditions(asked, plans)) {
+            var left = plans.stream().filter(condition.holds()).toList();
+            if (left.isEmpty()) {
+                return none(condition.refusal().apply(plans.getFirst()));
+            }
+            plans = left;
+        }
+        return new Choice.Found(plans);
+    }
+
+    private Choice none(String why) {
+        return new Choice.None(
+                why + problems().stream().map("; cannot read %s"::formatted).collect(Collectors.joining()));
+    }
+
+    private static boolean endsBefore(ArchiveReport.Backup backup, RecoveryTarget target) {
+        return switch (target) {
+            case RecoveryTarget.Moment(var at) -> backup.endedAt().isBefore(at);
+            case RecoveryTarget.Position(var lsn) -> lsn.isAtLeast(backup.to());
+            case RecoveryTarget.Transaction _,
+                    RecoveryTarget.RestorePoint _,
+                    RecoveryTarget.EndOfBackup _,
+                    RecoveryTarget.EndOfWal _ -> true;
+        };
+    }
+
+    private Stream<RestorePlan> onTargetTimelines(RestorePlan own, Restoration asked) {
+        var plans = timelines(own, asked).stream()
+                .map(timeline -> along(own, timeline))
+                .filter(plan -> plan.path().passes(own.stored()))
+                .toList();
+        if (plans.isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup) {
+            return Stream.of(own).filter(_ -> !plans.isEmpty());
+        }
+        if (!(asked.target() instanceof RecoveryTarget.Moment(var at))) {
+            return Stream.of(plans.getFirst());
+        }
+        // The commits that a failover has lost were part of the cluster at that time.
+        var live = plans.getFirst();
+        return Stream.of(
+                covers(live, at) && plans.getLast().path().abandons(live.path().timeline())
+                        ? live
+                        : Collections.max(plans, Comparator.comparing(RestorePlan::end)));
+    }
+
+    static RestorePlan along(RestorePlan plan, Timeline timeline) {
+        return new RestorePlan(plan.host(), plan.repository(), plan.stored(), WalPath.to(timeline, plan.archive()));
+    }
+
+    private List<Timeline> timelines(RestorePlan own, Restoration asked) {
+        var meant = new TargetTimelines(own.archive(), log);
+        if (asked.target() instanceof RecoveryTarget.Moment(var at)) {
+            return asked.timeline().map(List::of).orElseGet(() -> meant.at(at));
+        }
+        // Each major version counts its timelines from 1, so only a time or a label leads to another version.
+        if (asked.backup().isEmpty() && meant.current().isEmpty()) {
+            return List.of();
+        }
+        var ofNamed = asked.backup().stream()
+                .flatMap(_ -> meant.current().isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup
+                        ? Stream.concat(
+                                meant.at(own.backup().endedAt()).reversed().stream(),
+                                Stream.of(own.stored().timeline()))
+                        : Stream.empty());
+        return asked.timeline()
+                .map(List::of)
+                .orElseGet(
+                        () -> Stream.concat(meant.current().stream(), ofNamed).toList());
+    }
+
+    /** The newest backup, unless it may have ended just after the target. */
+    private static Comparator<RestorePlan> bestFirst(RecoveryTarget target) {
+        return Comparator.comparing((RestorePlan plan) -> target instanceof RecoveryTarget.Moment(var at)
+                        && plan.backup()
+                                .endedAt()
+                                .plus(TargetTimelines.ROUNDING)
+                                .isAfter(at))
+                .thenComparing(plan -> plan.backup().endedAt(), Comparator.reverseOrder());
+    }
+
+    private List<Condition> conditions(Restoration asked, List<RestorePlan> plans) {
+        var isNamed = asked.backup().isPresent();
+        var system = plans.getFirst().archive().system();
+        var furthest = plans.stream()
+                .filter(plan -> plan.archive().system().equals(system))
+                .map(RestorePlan::end)
+                .reduce(Lsn.ZERO, Lsn::max);
+        Predicate<RestorePlan> reaches = switch (asked.target()) {
+            // A label overrules the repository's clock; recovery fails if the WAL does end too early.
+            case RecoveryTarget.Moment(var at) ->
+                plan -> covers(plan, at) || (isNamed && plans.stream().noneMatch(other -> covers(other, at)));
+            case RecoveryTarget.Position(var lsn) -> plan -> !lsn.isAtLeast(plan.end());
+            case RecoveryTarget.EndOfWal _ ->
+                plan -> !plan.endsInGap() && plan.end().equals(furthest);
+            case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _, RecoveryTarget.EndOfBackup _ -> _ -> true;
+        };
+        return List.of(
+                new Condition(
+                        plan -> plan.archive().system().equals(system) && reaches.test(plan),
+                        plan -> "%s cannot be reached: the WAL of backup %s ends at %s, archived at %s%s"
+                                .formatted(
+                                        asked.target().sentence(),
+                                        plan.backup().label(),
+                                        plan.end(),
+                                        plan.reach().archivedAt(),
+                                        plan.endsInGap() ? ", because the archive lacks " + plan.missing() : "")),
+                new Condition(
+                        plan -> isNamed
+                                ? plan.becomesConsistent()
+                                : plan.problem().isEmpty(),
+                        plan -> "backup %s is unusable: %s%s"
+                                .formatted(
+                                        plan.backup().label(),
+                                        plan.problem().orElseThrow(),
+                                        plan.becomesConsistent() ? "; --backup restores it all the same" : "")),
+                new Condition(
+                        plan -> Objects.requireNonNull(catalogs.get(plan.host()))
+                                .installed()
+                                .contains(plan.archive().major()),
+                        plan -> "backup %s needs PostgreSQL %d, which is not installed on %s"
+                                .formatted(plan.backup().label(), plan.archive().major(), plan.host())));
+    }
+
+    private static boolean covers(RestorePlan plan, Instant moment) {
+        return plan.reach().archivedAt().plus(TargetTimelines.ROUNDING).isAfter(moment);
+    }
+}

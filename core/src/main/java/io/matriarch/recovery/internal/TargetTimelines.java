@@ -1,0 +1,60 @@
+package io.matriarch.recovery.internal;
+
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.backup.SystemArchive;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The timelines that a recovery target may mean in one archive. */
+record TargetTimelines(SystemArchive archive, TimelineLog log) {
+
+    /** Repositories and backups keep times in whole seconds. */
+    static final Duration ROUNDING = Duration.ofSeconds(1);
+
+    /** The end of a timeline is archived only with the first segment of the next, so a time may need a later timeline than its own. */
+    List<Timeline> at(Instant moment) {
+        var periods = log.from(moment);
+        return periods.isEmpty() ? inferredAt(moment).stream().toList() : inThisArchive(periods);
+    }
+
+    /** For a target without a time. */
+    List<Timeline> current() {
+        return log.periods().isEmpty()
+                ? Stream.concat(
+                                archive.wal().stream().map(SystemArchive.WalRun::timeline),
+                                archive.backups().stream().map(SystemArchive.StoredBackup::timeline))
+                        .max(Comparator.naturalOrder())
+                        .stream()
+                        .toList()
+                : inThisArchive(log.current());
+    }
+
+    private List<Timeline> inThisArchive(List<TimelineLog.Period> periods) {
+        return periods.stream()
+                .filter(period -> period.system().equals(archive.system()))
+                .map(TimelineLog.Period::timeline)
+                .toList();
+    }
+
+    /**
+     * Without a journal: the first timeline that was still being archived then. Empty if that one has discarded WAL of the one before and had
+     * archived nothing yet, for either may have been live.
+     */
+    private Optional<Timeline> inferredAt(Instant moment) {
+        var ended = archive.wal().stream()
+                .takeWhile(run -> run.lastArchivedAt().plus(ROUNDING).isBefore(moment))
+                .toList();
+        if (ended.size() == archive.wal().size()) {
+            return ended.reversed().stream().findFirst().map(SystemArchive.WalRun::timeline);
+        }
+        var next = archive.wal().get(ended.size());
+        var isAmbiguous = !ended.isEmpty()
+                && next.firstArchivedAt().isAfter(moment)
+                && WalPath.to(next.timeline(), archive).abandons(ended.getLast().timeline());
+        return isAmbiguous ? Optional.empty() : Optional.of(next.timeline());
+    }
+}

@@ -1,0 +1,78 @@
+package io.matriarch.recovery.internal;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Which timeline was live at each moment, by the journal.
+ *
+ * @param periods oldest first; none where there is no journal to ask
+ */
+public record TimelineLog(List<Period> periods) {
+
+    public static final TimelineLog NONE = new TimelineLog(List.of());
+
+    public TimelineLog {
+        periods = List.copyOf(periods);
+    }
+
+    /** @param continues whether it began with a promotion, and not with a restore or a major upgrade */
+    public record Period(SystemIdentifier system, Timeline timeline, Instant since, boolean continues) {}
+
+    /** The log after one more event. An outdated journal has missed some timelines, so its adoption begins the log anew. */
+    public TimelineLog after(ClusterState before, ClusterEvent event, ClusterState after) {
+        if (after.leader().isEmpty() || after.system().isEmpty()) {
+            return NONE;
+        }
+        if (event instanceof SystemRestored) {
+            return this;
+        }
+        var known = event instanceof ClusterAdopted ? List.<Period>of() : periods;
+        var system = after.system().get();
+        var timeline = after.leader().get().timeline();
+        var sameSystem = !known.isEmpty() && known.getLast().system().equals(system);
+        if (sameSystem && known.getLast().timeline().equals(timeline)) {
+            return this;
+        }
+        var restored = before.change().orElse(null) instanceof LeadershipChange.Failover failover
+                && failover.restored().isPresent();
+        return new TimelineLog(Stream.concat(
+                        known.stream(), Stream.of(new Period(system, timeline, event.at(), sameSystem && !restored)))
+                .toList());
+    }
+
+    /** The period of that moment, and those that continue it; empty before the first. */
+    public List<Period> from(Instant moment) {
+        var index = (int) periods.stream()
+                        .takeWhile(period -> !period.since().isAfter(moment))
+                        .count()
+                - 1;
+        return index < 0
+                ? List.of()
+                : Stream.concat(
+                                Stream.of(periods.get(index)),
+                                periods.stream().skip(index + 1L).takeWhile(Period::continues))
+                        .toList();
+    }
+
+    /** The latest period, and those that it continues, newest first. */
+    public List<Period> current() {
+        var continuing =
+                periods.reversed().stream().takeWhile(Period::continues).count();
+        return periods.reversed().stream().limit(continuing + 1).toList();
+    }
+
+    /** When the period after that moment's begins. */
+    public Optional<Instant> nextChange(Instant moment) {
+        return periods.stream().map(Period::since).filter(moment::isBefore).findFirst();
+    }
+}

@@ -1,0 +1,156 @@
+package io.matriarch.http;
+
+import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.job.DrillHistory;
+import io.matriarch.cluster.internal.job.JobDecider;
+import io.matriarch.explain.Moments;
+import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.internal.BranchBody;
+import io.matriarch.http.wire.internal.JobRequests;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Checks, drills and branches. */
+record JobResource(RestorePlanning planning) {
+
+    private static final Duration DEFAULT_TTL = Duration.ofHours(4);
+    private static final Duration LONGEST_TTL = Duration.ofDays(30);
+
+    List<Route> routes() {
+        return List.of(
+                Route.post("/v1/clusters/{name}/checks", this::check).requiring(ApiRole.OPERATOR),
+                Route.post("/v1/clusters/{name}/drills", this::drill).requiring(ApiRole.OPERATOR),
+                Route.get("/v1/branches", this::allBranches).checkingScope(),
+                Route.get(
+                        "/v1/clusters/{name}/branches",
+                        call -> planning.context(call.allowing().cluster())
+                                .thenApply(context -> Answers.json(200, BranchBody.all(context)))),
+                Route.post("/v1/clusters/{name}/branches", this::branch),
+                Route.delete("/v1/clusters/{name}/branches/{id}", this::drop));
+    }
+
+    private CompletionStage<HttpResponse> check(Call call) {
+        var body = Bodies.read(call.allowing(), JobRequests.Check.class);
+        return send(
+                call,
+                new ClusterCommand.StartJob(
+                        new SideJob.Check(),
+                        body.instance().map(JobResource::instance),
+                        body.dryRun().orElse(false)));
+    }
+
+    private CompletionStage<HttpResponse> drill(Call call) {
+        var body = Bodies.read(call.allowing(), JobRequests.Drill.class);
+        var host = body.instance().map(JobResource::instance);
+        require(
+                body.backup().map(List.of("newest", "oldest")::contains).orElse(true),
+                "/backup",
+                "expected newest or oldest");
+        require(body.repository().map(List.of(1, 2)::contains).orElse(true), "/repository", "expected 1 or 2");
+        return planning.context(call.cluster()).thenCompose(context -> {
+            var next = new DrillHistory(context.state()).next();
+            var drill = new SideJob.Drill(
+                    body.backup().map("oldest"::equals).orElse(next.oldest()),
+                    body.repository().orElse(next.repository()),
+                    next.assertions());
+            return send(
+                    call, new ClusterCommand.StartJob(drill, host, body.dryRun().orElse(false)));
+        });
+    }
+
+    private CompletionStage<HttpResponse> branch(Call call) {
+        var body = Bodies.read(call.allowing(), JobRequests.Branch.class);
+        var ttl = body.ttlSeconds().map(Duration::ofSeconds).orElse(DEFAULT_TTL);
+        require(
+                ttl.isPositive() && ttl.compareTo(LONGEST_TTL) <= 0,
+                "/ttlSeconds",
+                "the TTL must be from 1 s to 30 days, not %d s".formatted(ttl.toSeconds()));
+        require(
+                body.port().map(port -> port >= 1024 && port <= 65_535).orElse(true),
+                "/port",
+                "expected a port from 1024 to 65535");
+        var asked = body.at().map(this::target).map(Restoration::to);
+        var host = body.instance().map(JobResource::instance);
+        boolean dryRun = body.dryRun().orElse(false);
+        var command = new ClusterCommand.StartJob(new SideJob.Branch(asked, ttl, body.port()), host, dryRun);
+        return planning.context(call.cluster()).thenCompose(context -> {
+            var state = context.state();
+            var hosts = JobDecider.hosts(context).stream()
+                    .filter(id -> host.map(id::equals).orElse(true))
+                    .toList();
+            if (asked.isEmpty()
+                    || hosts.isEmpty()
+                    || state.settings().around().backups().isEmpty()) {
+                return send(call, command);
+            }
+            return planning.planner(state, hosts, true).thenCompose(planner -> {
+                var plan = planning.best(state.name(), planner, asked.get());
+                return send(
+                        call,
+                        new ClusterCommand.StartJob(
+                                new SideJob.Branch(asked.map(plan::pinned), ttl, body.port()),
+                                Optional.of(plan.host()),
+                                dryRun));
+            });
+        });
+    }
+
+    private RecoveryTarget target(String text) {
+        return Optional.of(text)
+                .filter(age -> age.matches("\\d+[a-z]+"))
+                .flatMap(age -> Moments.parse(age, planning.clock().instant()))
+                .<RecoveryTarget>map(RecoveryTarget.Moment::new)
+                .orElseGet(() ->
+                        CommandResource.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
+    }
+
+    private CompletionStage<HttpResponse> allBranches(Call call) {
+        var caller = call.allowing().caller();
+        return planning.gateway()
+                .all()
+                .thenApply(views -> Answers.json(
+                        200,
+                        views.stream()
+                                .filter(view -> caller.mayAccess(view.state().name()))
+                                .flatMap(view ->
+                                        BranchBody.all(DecisionContext.of(
+                                                        view, planning.clock().instant()))
+                                                .stream())
+                                .toList()));
+    }
+
+    private CompletionStage<HttpResponse> drop(Call call) {
+        var id = call.captures().getOrDefault("id", "");
+        var abort = CommandResource.bare(call, new ClusterCommand.Abort(Optional.of(id), false));
+        return planning.context(call.cluster()).thenCompose(context -> {
+            if (BranchBody.all(context).stream().noneMatch(branch -> branch.id().equals(id))) {
+                throw new Rejection(
+                        Fault.NO_SUCH_RESOURCE, "%s has no branch '%s'".formatted(call.cluster(), Shown.of(id)));
+            }
+            return send(call, abort);
+        });
+    }
+
+    private CompletionStage<HttpResponse> send(Call call, ClusterCommand command) {
+        return new CommandResource(planning.gateway()).carryOut(_ -> command).handle(call);
+    }
+
+    private static InstanceId instance(String name) {
+        return CommandResource.checked("/instance", name, InstanceId::parse);
+    }
+
+    private static void require(boolean holds, String path, String rule) {
+        if (!holds) {
+            throw Bodies.invalid(path, rule);
+        }
+    }
+}

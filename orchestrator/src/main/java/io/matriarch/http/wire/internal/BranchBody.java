@@ -1,0 +1,66 @@
+package io.matriarch.http.wire.internal;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.job.JobOperation;
+import io.matriarch.protocol.internal.IntegrityState;
+import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A branch.
+ *
+ * @param phase {@code open} once it accepts connections
+ * @param at the time of its data
+ * @param connection a libpq URI without user and database
+ */
+@JsonNaming(SnakeCaseStrategy.class)
+public record BranchBody(
+        String id,
+        String cluster,
+        String instance,
+        String phase,
+        Instant at,
+        String host,
+        Optional<Integer> port,
+        Optional<String> connection,
+        Optional<Instant> expiresAt) {
+
+    public static List<BranchBody> all(DecisionContext context) {
+        return JobOperation.in(context)
+                .flatMap(operation -> operation.running().job().work() instanceof SideJob.Branch branch
+                        ? Stream.of(of(operation, branch))
+                        : Stream.empty())
+                .toList();
+    }
+
+    private static BranchBody of(JobOperation operation, SideJob.Branch branch) {
+        var address = operation
+                .context()
+                .state()
+                .instance(operation.host())
+                .orElseThrow()
+                .spec()
+                .address();
+        var open = operation.running().open();
+        var at = branch.restoration().map(Restoration::target).orElse(null) instanceof RecoveryTarget.Moment(var moment)
+                ? moment
+                : operation.running().job().startedAt();
+        return new BranchBody(
+                operation.id().value(),
+                operation.host().cluster().value(),
+                operation.host().value(),
+                operation.progress().phase(),
+                at,
+                address.value(),
+                open.map(IntegrityState.OpenBranch::port),
+                open.map(where -> "postgresql://%s:%d".formatted(address.inUrl(), where.port())),
+                open.map(IntegrityState.OpenBranch::expiresAt));
+    }
+}

@@ -1,0 +1,69 @@
+package io.matriarch.http.wire.internal;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.http.wire.BackupBody;
+import io.matriarch.recovery.internal.RestorableRange;
+import io.matriarch.recovery.internal.RestorePlanner;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What can be restored, by the repositories as they are now.
+ *
+ * @param backups oldest first, unusable ones included
+ * @param problems the hosts and repositories that could not be read
+ */
+public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String> problems) {
+
+    /** @param instance a host that can read it */
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Range(
+            Instant from, Instant until, int timeline, int majorVersion, String repository, String instance) {}
+
+    /**
+     * A backup.
+     *
+     * @param problem why it is unusable
+     * @param gapFrom the missing WAL file at which recovery from it ends, although the archive has later ones
+     * @param copiedFrom the instance whose files it has
+     */
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Stored(
+            BackupBody backup,
+            String repository,
+            int timeline,
+            int majorVersion,
+            Optional<String> problem,
+            Optional<String> gapFrom,
+            Optional<String> copiedFrom) {}
+
+    public static RecoveryBody of(RestorePlanner planner) {
+        var ranges = RestorableRange.of(planner).stream()
+                .map(range -> new Range(
+                        range.from(),
+                        range.until(),
+                        range.plan().path().timeline().value(),
+                        range.plan().archive().major(),
+                        range.plan().repository(),
+                        range.plan().host().value()))
+                .toList();
+        var known = new HashSet<String>();
+        var backups = planner.backups().stream()
+                .filter(plan -> known.add(plan.repository() + plan.backup()))
+                .sorted(Comparator.comparing(plan -> plan.backup().endedAt()))
+                .map(plan -> new Stored(
+                        BackupBody.of(plan.host().value(), plan.backup()),
+                        plan.repository(),
+                        plan.stored().timeline().value(),
+                        plan.archive().major(),
+                        plan.problem(),
+                        Optional.of(plan.missing()).filter(_ -> plan.endsInGap()),
+                        plan.stored().source()))
+                .toList();
+        return new RecoveryBody(ranges, backups, planner.problems());
+    }
+}

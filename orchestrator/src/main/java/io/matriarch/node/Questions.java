@@ -1,0 +1,38 @@
+package io.matriarch.node;
+
+import akka.actor.typed.ActorRef;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The questions of one kind that an agent has not answered yet. */
+final class Questions<T> {
+
+    /** An agent of an earlier release never answers a question that it does not know. */
+    private static final int MOST = 64;
+
+    private final T unanswered;
+    private final TreeMap<Long, ActorRef<T>> waiting = new TreeMap<>();
+    private long asked;
+
+    Questions(T unanswered) {
+        this.unanswered = unanswered;
+    }
+
+    /** Returns the number of the question. */
+    long add(ActorRef<T> replyTo) {
+        waiting.put(++asked, replyTo);
+        if (waiting.size() > MOST) {
+            answer(waiting.firstKey(), unanswered);
+        }
+        return asked;
+    }
+
+    void answer(long number, T answer) {
+        Optional.ofNullable(waiting.remove(number)).ifPresent(replyTo -> replyTo.tell(answer));
+    }
+
+    void giveUp() {
+        waiting.values().forEach(replyTo -> replyTo.tell(unanswered));
+        waiting.clear();
+    }
+}

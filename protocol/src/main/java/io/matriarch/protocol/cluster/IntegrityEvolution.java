@@ -1,0 +1,83 @@
+package io.matriarch.protocol.cluster;
+
+import io.matriarch.protocol.event.ArchiveGapFound;
+import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.event.JobEnded;
+import io.matriarch.protocol.event.JobStarted;
+import io.matriarch.protocol.event.PageDamageChanged;
+import io.matriarch.protocol.event.SystemRestored;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.IntegrityState;
+import io.matriarch.protocol.internal.job.SideJob;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The part of {@link Evolution} that concerns {@link IntegrityState}. */
+final class IntegrityEvolution {
+
+    private IntegrityEvolution() {}
+
+    static ClusterState on(ClusterState state, JobStarted e) {
+        var job = new IntegrityState.RunningJob(new SideJob(e.operation(), e.work(), e.at()), Optional.empty());
+        return change(state, e.instances(), known -> known.with(job));
+    }
+
+    static ClusterState on(ClusterState state, BranchOpened e) {
+        var open = Optional.of(new IntegrityState.OpenBranch(e.port(), e.expiresAt()));
+        return change(
+                state,
+                List.of(e.instance()),
+                known -> known.job(e.operation())
+                        .map(running -> known.with(new IntegrityState.RunningJob(running.job(), open)))
+                        .orElse(known));
+    }
+
+    static ClusterState on(ClusterState state, JobEnded e) {
+        return change(state, List.of(e.instance()), known -> {
+            var work = known.job(e.operation()).map(running -> running.job().work());
+            var rest = known.without(e.operation());
+            return !e.aborted() && work.orElse(null) instanceof SideJob.Drill drill
+                    ? rest.drilled(
+                            new IntegrityState.DrillRecord(drill.oldest(), drill.repository(), e.result(), e.at()))
+                    : rest;
+        });
+    }
+
+    static ClusterState on(ClusterState state, ArchiveGapFound e) {
+        return change(
+                state,
+                List.of(e.instance()),
+                known -> known.withGap(new IntegrityState.Finding(e.gap().key(), e.at())));
+    }
+
+    static ClusterState on(ClusterState state, PageDamageChanged e) {
+        return change(
+                state,
+                List.of(e.instance()),
+                known -> known.withPageDamage(e.damage().map(what -> new IntegrityState.Finding(what, e.at()))));
+    }
+
+    static ClusterState on(ClusterState state, SystemRestored e) {
+        var next = state.but()
+                .system(e.system())
+                .former(state.system())
+                .settings(state.settings().withMajorVersion(e.majorVersion()))
+                .build();
+        var outdated = change(next, next.instances().keySet(), known -> known.withOutdatedSystem(state.system()));
+        return change(outdated, List.of(e.primary()), known -> known.withOutdatedSystem(Optional.empty()));
+    }
+
+    static ClusterState on(ClusterState state, InstanceJoined e) {
+        return change(state, List.of(e.instance()), known -> known.withOutdatedSystem(Optional.empty()));
+    }
+
+    private static ClusterState change(
+            ClusterState state, Collection<InstanceId> instances, UnaryOperator<IntegrityState> change) {
+        var next = state.but();
+        instances.forEach(id -> next.with(id, instance -> instance.with(change.apply(instance.integrityOrNone()))));
+        return next.build();
+    }
+}

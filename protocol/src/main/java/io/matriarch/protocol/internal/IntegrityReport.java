@@ -1,0 +1,44 @@
+package io.matriarch.protocol.internal;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.job.JobStatus;
+import io.matriarch.protocol.internal.job.Preparation;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an agent knows of the soundness of its data and its backups.
+ *
+ * @param pageDamage the first sign of a damaged page in this data directory
+ * @param archive on a primary with backups
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record IntegrityReport(
+        Optional<String> pageDamage,
+        Optional<ArchiveHealth> archive,
+        List<JobStatus> jobs,
+        List<Preparation> prepared) {
+
+    public static final IntegrityReport NONE = damaged(Optional.empty());
+
+    public IntegrityReport {
+        jobs = List.copyOf(jobs);
+        prepared = List.copyOf(prepared);
+    }
+
+    /** One that says nothing else. */
+    public static IntegrityReport damaged(Optional<String> pageDamage) {
+        return new IntegrityReport(pageDamage, Optional.empty(), List.of(), List.of());
+    }
+
+    public Optional<JobStatus> job(OperationId id) {
+        return jobs.stream().filter(job -> job.id().equals(id)).findFirst();
+    }
+
+    /** Empty if it says nothing. */
+    public Optional<IntegrityReport> unlessEmpty() {
+        return equals(NONE) ? Optional.empty() : Optional.of(this);
+    }
+}

@@ -1,0 +1,99 @@
+package io.matriarch.protocol.internal;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.job.JobResult;
+import io.matriarch.protocol.internal.job.SideJob;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the journal knows of the soundness of one instance's data, and of the backups on its host.
+ *
+ * @param lastDrill the last that was not aborted
+ * @param gaps the last ones that this instance has found
+ * @param outdatedSystem of its data, if a restore has replaced that system and the instance has not rejoined since
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record IntegrityState(
+        List<RunningJob> jobs,
+        Optional<DrillRecord> lastDrill,
+        Optional<DrillRecord> lastPassedDrill,
+        Optional<Finding> pageDamage,
+        List<Finding> gaps,
+        Optional<SystemIdentifier> outdatedSystem) {
+
+    public static final IntegrityState NONE = new IntegrityState(
+            List.of(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+
+    /** More than an agent reports at once, so that none is recorded twice. */
+    private static final int MOST_GAPS = 16;
+
+    public IntegrityState {
+        jobs = List.copyOf(jobs);
+        gaps = List.copyOf(gaps.subList(Math.max(0, gaps.size() - MOST_GAPS), gaps.size()));
+    }
+
+    /** @param open of a branch that accepts connections */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record RunningJob(SideJob job, Optional<OpenBranch> open) {}
+
+    /** Where a branch listens, and until when. */
+    public record OpenBranch(int port, Instant expiresAt) {}
+
+    /** A drill that has ended. */
+    public record DrillRecord(boolean oldest, int repository, JobResult result, Instant at) {}
+
+    /** Something that was found, and when. */
+    public record Finding(String what, Instant at) {}
+
+    public Optional<RunningJob> job(OperationId id) {
+        return jobs.stream().filter(running -> running.job().id().equals(id)).findFirst();
+    }
+
+    /** Adds it, or replaces the one of its id. */
+    public IntegrityState with(RunningJob job) {
+        return withJobs(Stream.concat(without(job.job().id()).jobs.stream(), Stream.of(job))
+                .toList());
+    }
+
+    public IntegrityState without(OperationId id) {
+        return withJobs(
+                jobs.stream().filter(running -> !running.job().id().equals(id)).toList());
+    }
+
+    private IntegrityState withJobs(List<RunningJob> others) {
+        return new IntegrityState(others, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem);
+    }
+
+    public IntegrityState drilled(DrillRecord drill) {
+        return new IntegrityState(
+                jobs,
+                Optional.of(drill),
+                drill.result().passed() ? Optional.of(drill) : lastPassedDrill,
+                pageDamage,
+                gaps,
+                outdatedSystem);
+    }
+
+    public IntegrityState withPageDamage(Optional<Finding> damage) {
+        return new IntegrityState(jobs, lastDrill, lastPassedDrill, damage, gaps, outdatedSystem);
+    }
+
+    public IntegrityState withGap(Finding gap) {
+        return new IntegrityState(
+                jobs,
+                lastDrill,
+                lastPassedDrill,
+                pageDamage,
+                Stream.concat(gaps.stream(), Stream.of(gap)).toList(),
+                outdatedSystem);
+    }
+
+    public IntegrityState withOutdatedSystem(Optional<SystemIdentifier> system) {
+        return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, system);
+    }
+}

@@ -1,0 +1,73 @@
+package io.matriarch.protocol.internal.backup;
+
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.BackupType;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The backups and the WAL of one system identifier in one repository.
+ *
+ * @param backups oldest first
+ * @param forks from the timeline history files
+ * @param wal by timeline, then by segment
+ */
+public record SystemArchive(
+        SystemIdentifier system,
+        int major,
+        long segmentBytes,
+        List<StoredBackup> backups,
+        List<Fork> forks,
+        List<WalRun> wal) {
+
+    public SystemArchive {
+        backups = List.copyOf(backups);
+        forks = List.copyOf(forks);
+        wal = List.copyOf(wal);
+    }
+
+    /**
+     * A backup.
+     *
+     * @param damaged whether pgBackRest has found pages with a wrong checksum in it
+     * @param source the instance whose files were copied, where the backup names it
+     */
+    public record StoredBackup(
+            ArchiveReport.Backup backup, Timeline timeline, boolean damaged, Optional<String> source) {}
+
+    /** Where a timeline has left its parent. */
+    public record Fork(Timeline timeline, Timeline parent, Lsn at) {}
+
+    /** Consecutive segments of one timeline, by number. The times are those of the repository's clock, in whole seconds. */
+    public record WalRun(Timeline timeline, long first, long last, Instant firstArchivedAt, Instant lastArchivedAt) {}
+
+    /** The number of the segment that has that position. */
+    public long segmentOf(Lsn position) {
+        return position.value() / segmentBytes;
+    }
+
+    /** The name of a WAL file. */
+    public String segmentName(Timeline timeline, long segment) {
+        var perId = (1L << 32) / segmentBytes;
+        return "%08X%08X%08X".formatted(timeline.value(), segment / perId, segment % perId);
+    }
+
+    /** The same by another timeline history. */
+    public SystemArchive withForks(List<Fork> others) {
+        return new SystemArchive(system, major, segmentBytes, backups, others, wal);
+    }
+
+    SystemArchive thinned(int most) {
+        var kept = backups.reversed().stream()
+                .sorted(Comparator.comparing(stored -> stored.backup().type() != BackupType.FULL))
+                .limit(most)
+                .sorted(Comparator.comparing(stored -> stored.backup().endedAt()))
+                .toList();
+        return new SystemArchive(system, major, segmentBytes, kept, forks, wal);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * What backup repositories hold, as agents read them. The classes are not for use outside Matriarch. Start with
+ * {@link io.matriarch.protocol.internal.backup.Catalog}.
+ */
+@NullMarked
+package io.matriarch.protocol.internal.backup;
+
+import org.jspecify.annotations.NullMarked;
