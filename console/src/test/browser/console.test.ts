@@ -209,6 +209,24 @@ const steps: Record<string, () => Promise<void>> = {
     assert.deepEqual(await demo.api(`${CLUSTER}/schedules`), []);
   },
 
+  async "the backups show the last drill that passed"() {
+    await page.getByText("No restore drill has passed yet.").waitFor();
+    // The demo has no backup repository.
+    const proof = {
+      at: "2026-01-02T03:04:05Z",
+      age_seconds: 30,
+      backup: "20260102-010000F",
+      bytes: 1024,
+      restore_seconds: 42,
+    };
+    const risk = await demo.api<object>(`${CLUSTER}/risk`);
+    await page.route(`**/${CLUSTER}/risk`, (route) => route.fulfill({ json: { ...risk, last_proof: proof } }));
+    await page
+      .getByText(/Last passed drill: 2026-01-02 03:04:05 UTC, 30.* ago.*20260102-010000F.*restored in 42/)
+      .waitFor();
+    await page.unrouteAll();
+  },
+
   async "a viewer cannot act, and is asked for a token once its own is revoked"() {
     const { token } = await demo.api<{ token: string }>("tokens", { name: "vera", role: "viewer" });
     const viewer = await open(CLUSTER);

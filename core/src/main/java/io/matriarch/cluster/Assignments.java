@@ -79,7 +79,7 @@ public final class Assignments {
 
     private Optional<RecordedHistory> replacement(Leadership leader, InstanceId id) {
         return state.instance(id)
-                .flatMap(instance -> instance.integrityOrNone().outdatedSystem())
+                .flatMap(instance -> instance.integrityOrNone().outdatedSystem()).filter(system -> !state.system().equals(Optional.of(system)))
                 .map(system -> new RecordedHistory(leader.timeline(), leader.begins(), Optional.of(system)));
     }
 

@@ -207,17 +207,11 @@ final class ChangeProgress {
 
     private Reaction onFailover(LeadershipChange.Failover change) {
         var leads = timelineUnder(change, change.to());
-        if (leads.isPresent()) {
-            var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
-            if (!RestoreProgress.changesSystem(state, seen, change)) {
-                return Reaction.of(promoted);
-            }
-            var system = RestoreProgress.systemRestored(seen, change, now);
-            if (system.isPresent()) {
-                return Reaction.of(system.get(), promoted);
-            }
-        }
-        var back = replaced(change).filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader, change));
+        var system = RestoreProgress.systemRestored(state, change, now);
+if (leads.isPresent() && (system.isEmpty() || seen.node(change.to()).isAttached())) {
+var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
+return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted)); }
+var back = replaced(change).filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader, change));
         return revocationOverrun(change)
                 .or(() -> back.map("%s accepts writes again and has not received the new epoch"::formatted))
                 .or(() -> replaced(change)

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
@@ -60,23 +61,9 @@ final class RestoreProgress {
                         .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
     }
 
-    /** Whether the candidate runs on a backup of another major version. */
-    static boolean changesSystem(ClusterState state, Observations seen, LeadershipChange.Failover change) {
-        return change.restored().isPresent()
-                && seen.node(change.to())
-                        .postgres()
-                        .flatMap(PostgresReport::system)
-                        .filter(system -> !state.system().equals(Optional.of(system)))
-                        .isPresent();
-    }
 
-    /** Recorded only with the promotion: if the candidate is lost before, the other members still have the cluster's data. Empty until it has reported its version. */
-    static Optional<ClusterEvent> systemRestored(Observations seen, LeadershipChange.Failover change, Instant now) {
-        var node = seen.node(change.to());
-        return node.postgres()
-                .flatMap(PostgresReport::system)
-                .flatMap(system -> Versions.running(node)
-                        .map(version -> new SystemRestored(
-                                change.operation(), change.to(), system, version.number() / 10_000, now)));
-    }
+
+/** For a backup of another major version. It is recorded with the promotion: if the candidate is lost before, the others still have the cluster's data. */
+static Optional<ClusterEvent> systemRestored(ClusterState state, LeadershipChange.Failover change, Instant now) {
+return change.restored().flatMap(Restoration::source).filter(source -> !state.system().equals(Optional.of(source.system()))).map(source -> new SystemRestored(change.operation(), change.to(), source.system(), source.majorVersion(), now)); }
 }

@@ -1,5 +1,9 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.id.SystemIdentifier;
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -200,7 +204,19 @@ final class IntegrityDecisionsTest {
         assertThat(orders(1).run()).isEmpty();
     }
 
-    private void start(SideJob.Work work) {
+    @ParameterizedTest @ValueSource(booleans = {false, true})
+void aRestoreChangesTheMajorVersionOnlyIfItsCandidateIsSeenToRun(boolean isLost) {
+var old = Optional.of(new SystemIdentifier("14"));
+var present = scene.state().system();
+scene.commanded(new ClusterCommand.Restore(Optional.of(instance(2)), new Restoration(new RecoveryTarget.EndOfBackup(), Optional.empty(), Optional.empty(), false, old.map(system -> new Restoration.Source(system, 14)))));
+scene.workEnded(2, scene.state().instance(instance(2)).orElseThrow().task().orElseThrow().operation(), Optional.empty()).react().stopped(1, END).leaderKeyHeldBy(2);
+
+(isLost ? scene.hostVanishes(2).leaseRunsOut().after(Duration.ofMinutes(3)) : scene.primaryAt(2, END)).react();
+
+assertThat(scene.state().system()).isEqualTo(isLost ? present : old);
+assertThat(scene.state().instance(instance(isLost ? 2 : 1)).orElseThrow().integrityOrNone().outdatedSystem()).isEqualTo(isLost ? old : present); }
+
+private void start(SideJob.Work work) {
         scene.commanded(new ClusterCommand.StartJob(work, Optional.empty(), false));
     }
 

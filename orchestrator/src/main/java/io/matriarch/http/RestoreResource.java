@@ -135,7 +135,12 @@ record RestoreResource(RestorePlanning planning) {
                             warnings.add("the WAL ends at %s, and there may be more in what cannot be read: %s"
                                     .formatted(plan.reach().archivedAt(), problem)));
         }
-        plan.problem()
+        if (asked.restoration().target() instanceof RecoveryTarget.EndOfWal && plan.endsInGap()) { warnings.add("recovery ends at %s, because the archive lacks %s".formatted(plan.end(), plan.missing())); }
+if (RestorePlan.isSearchedFor(asked.restoration().target())) {
+var own = planner.backups().stream().filter(one -> one.host().equals(plan.host())).map(RestorePlan::backup).toList();
+planner.backups().stream().filter(one -> !own.contains(one.backup())).map(RestorePlan::host).distinct()
+.forEach(other -> warnings.add("only the backups of %s are searched; if the target is not found, try --instance %s".formatted(plan.host(), other))); }
+plan.problem()
                 .ifPresent(problem ->
                         warnings.add("backup %s: %s".formatted(plan.backup().label(), problem)));
         return warnings;

@@ -1,5 +1,6 @@
 package io.matriarch.http;
 
+import io.matriarch.protocol.id.SystemIdentifier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
@@ -40,7 +41,7 @@ final class RestoreResourceTest {
                                     new RecoveryTarget.Moment(target),
                                     Optional.of("20260102-010000F"),
                                     Optional.of(new Timeline(1)),
-                                    false)));
+                                    false, Optional.of(new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)))));
         }
     }
 }

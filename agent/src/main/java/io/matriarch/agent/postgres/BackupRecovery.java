@@ -75,8 +75,9 @@ record BackupRecovery(
             "wal_recycle=off");
 
     void requireSpace() throws IOException {
-        var bytes = source.plan().backup().bytes()
-                + Math.min(source.plan().walBytes(restoration.target()), ScratchSpace.KEPT_WAL_BYTES);
+        var keepsAll = Files.exists(home.data().resolve("global/pg_control")) && ReplayedWal.isAllKept(home.data());
+var bytes = source.plan().backup().bytes()
+                + Math.min(source.plan().walBytes(restoration.target()), keepsAll ? Long.MAX_VALUE : ScratchSpace.KEPT_WAL_BYTES);
         var lack = DiskSpace.at(parent()).flatMap(disk -> ScratchSpace.lack(disk, bytes, reserveBytes));
         if (lack.isPresent()) {
             throw new IOException(lack.get() + " in " + parent());
@@ -100,10 +101,10 @@ record BackupRecovery(
      * Copies the backup's files.
      *
      * @param tablespaces where each is to be put, by OID
-     * @param work for pgBackRest's lock and spool, which a restore empties
+     * @param locks a directory of its own, since pgBackRest allows one restore for each
      * @param share hears how much is copied, of 1
      */
-    void copy(SortedMap<String, Path> tablespaces, Path work, Consumer<Double> share) throws IOException {
+    void copy(SortedMap<String, Path> tablespaces, Path locks, Consumer<Double> share) throws IOException {
         var words = new ArrayList<>(List.of(
                 "--pg1-path=" + target,
                 "--set=" + source.plan().backup().label(),
@@ -111,8 +112,7 @@ record BackupRecovery(
                 "--no-log-timestamp",
                 "--no-link-all",
                 "--no-delta",
-                "--lock-path=" + work,
-                "--spool-path=" + work));
+                "--lock-path=" + locks));
         words.addAll(targetOptions());
         tablespaces.forEach((oid, location) -> words.add("--tablespace-map=" + oid + "=" + location));
         words.add("restore");
@@ -258,8 +258,8 @@ record BackupRecovery(
         }
         var said = exited.errors()
                 .lines()
-                .filter(line -> line.matches(".*(FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))
-                .map(line -> line.replaceFirst(".*(FATAL|PANIC|ERROR): *", "").strip())
+                .filter(line -> line.matches(".*(last completed transaction|FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))
+                .map(line -> line.replaceFirst(".*(LOG|FATAL|PANIC|ERROR): *", "").strip())
                 .distinct()
                 .toList();
         return "PostgreSQL could not recover the backup: "

@@ -19,9 +19,6 @@ record ReplayedWal(Path data, long segmentBytes) {
      */
     Optional<Lsn> prune() throws IOException {
         var wal = data.resolve("pg_wal");
-        var mayPrune = ControlBytes.read(data.resolve("global/pg_control"))
-                .filter(control -> control.settings().getOrDefault("max_prepared_transactions", 1) == 0)
-                .isPresent();
         List<String> newestFirst;
         try (var entries = Files.list(wal)) {
             newestFirst = entries.map(file -> file.getFileName().toString())
@@ -29,7 +26,7 @@ record ReplayedWal(Path data, long segmentBytes) {
                     .sorted(Comparator.reverseOrder())
                     .toList();
         }
-        if (mayPrune && Files.exists(data.resolve("recovery.signal"))) {
+        if (!isAllKept(data) && Files.exists(data.resolve("recovery.signal"))) {
             for (var name : newestFirst.stream()
                     .skip(ScratchSpace.KEPT_WAL_BYTES / segmentBytes + 2)
                     .toList()) {
@@ -42,4 +39,6 @@ record ReplayedWal(Path data, long segmentBytes) {
                 .map(name -> new Lsn(
                         (Long.parseLong(name, 8, 16, 16) << 32) + Long.parseLong(name, 16, 24, 16) * segmentBytes));
     }
+
+static boolean isAllKept(Path data) throws IOException { return ControlBytes.read(data.resolve("global/pg_control")).filter(control -> control.settings().getOrDefault("max_prepared_transactions", 1) == 0).isEmpty(); }
 }

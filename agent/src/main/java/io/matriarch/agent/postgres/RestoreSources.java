@@ -32,20 +32,17 @@ record RestoreSources(Repositories repositories, DataInspection inspection) {
         var data = inspection.look() instanceof DataDirectory.Present present
                 ? Optional.of(present)
                 : Optional.<DataDirectory.Present>empty();
-        // An agent knows which timeline is live, but not since when.
-        var log = new TimelineLog(
-                data.map(own -> new TimelineLog.Period(own.system(), own.timeline(), Instant.MAX, false)).stream()
-                        .toList());
-        var catalogs = new LinkedHashMap<InstanceId, Catalog>();
+        
+        var system = restoration.source().map(Restoration.Source::system).or(() -> data.map(DataDirectory.Present::system));
+// An agent knows which timeline is live, but not since when.
+var log = new TimelineLog(data.filter(own -> system.equals(Optional.of(own.system()))).map(own -> new TimelineLog.Period(own.system(), own.timeline(), Instant.MAX, false, Optional.empty())).stream().toList());
+var catalogs = new LinkedHashMap<InstanceId, Catalog>();
         catalogs.put(self, repositories.read(among, TIMEOUT));
         var planner = new RestorePlanner(
                 catalogs,
                 log,
-                archive -> data.isEmpty()
-                        || data.get().system().equals(archive.system())
-                        || (restoration.backup().isPresent()
-                                && !inspection.version().equals(Optional.of(archive.major()))));
-        return switch (planner.plan(restoration)) {
+                archive -> system.map(archive.system()::equals).orElse(true));
+return switch (planner.plan(restoration)) {
             case RestorePlanner.Choice.None(var why) -> throw new IOException(why);
             case RestorePlanner.Choice.Found(var plans) ->
                 plans.stream()

@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.protocol.id.Timeline;
@@ -17,7 +19,8 @@ import java.util.regex.Pattern;
 /** The WAL in one archive directory, as runs of segments. A subdirectory holds 4 GiB; complete ones are listed again only in turn. Not thread-safe. */
 final class WalListing {
 
-    private static final Pattern SUBDIRECTORY = Pattern.compile("[0-9A-F]{16}");
+    private static final Logger LOG = LoggerFactory.getLogger(WalListing.class);
+private static final Pattern SUBDIRECTORY = Pattern.compile("[0-9A-F]{16}");
     private static final Pattern SEGMENT =
             Pattern.compile("([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})-[0-9a-f]{40}(?:\\.(?:gz|bz2|lz4|zst))?");
     private static final int COMPLETE_PER_REFRESH = 8;
@@ -69,18 +72,12 @@ final class WalListing {
         return JSON.readTree(repository.ask("--output=json", "repo-ls", path));
     }
 
-    private void readHistory(Timeline timeline, JsonNode file) throws IOException {
-        var known = histories.get(timeline);
-        if (known == null || !known.file().equals(file)) {
-            histories.put(
-                    timeline,
-                    new History(
-                            file,
-                            TimelineHistory.parse(
-                                    timeline,
-                                    repository.ask("repo-get", directory + "/" + TimelineHistory.fileName(timeline)))));
-        }
-    }
+/** An unreadable file concerns only the restores that follow its timeline. */
+private void readHistory(Timeline timeline, JsonNode file) {
+var known = histories.get(timeline);
+var path = directory + "/" + TimelineHistory.fileName(timeline);
+try { if (known == null || !known.file().equals(file)) { histories.put(timeline, new History(file, TimelineHistory.parse(timeline, repository.ask("repo-get", path)))); } }
+catch (IOException | IllegalArgumentException e) { histories.remove(timeline); LOG.warn("cannot read {} in {}: {}", path, repository.name(), e.getMessage()); } }
 
     private List<SystemArchive.WalRun> runsIn(String subdirectory) throws IOException {
         var segments = new ArrayList<SystemArchive.WalRun>();

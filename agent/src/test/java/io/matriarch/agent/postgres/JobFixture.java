@@ -98,7 +98,7 @@ final class JobFixture implements AutoCloseable {
         var job = new SideJob(new OperationId("job-" + ++jobs), what, Instant.EPOCH);
         Eventually.asserting(LIMIT, () -> {
             work.order(new JobOrders(List.of(job), report.prepared(), List.of(job), true));
-            assertThat(report.job(job.id()).filter(reached)).as("%s", report).isPresent();
+            assertThat(report.job(job.id()).filter(reached.or(status -> status.result().isPresent()))).as("%s", report).isPresent();
         });
         return report.job(job.id()).orElseThrow();
     }

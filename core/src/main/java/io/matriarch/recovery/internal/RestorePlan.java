@@ -40,7 +40,9 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
         return path.continuesAfter(reach().end());
     }
 
-    public boolean becomesConsistent() {
+    public boolean isInFormerRepository() { return repository.startsWith("former-"); }
+
+public boolean becomesConsistent() {
         return end().isAtLeast(backup().to());
     }
 
@@ -75,7 +77,7 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
                 asked.target(),
                 isSearchedFor(asked.target()) ? asked.backup() : Optional.of(backup().label()),
                 Optional.of(path.timeline()),
-                asked.exclusive());
+                asked.exclusive(), Optional.of(new Restoration.Source(archive().system(), archive().major())));
     }
 
     /** Whether only replay shows where that target is. */

@@ -99,7 +99,7 @@ public record RestorePlanner(
                 .sorted(bestFirst(asked.target()))
                 .toList();
         if (plans.isEmpty()) {
-            return none("no backup is known to lie on the timeline history of %s; name another timeline with --timeline"
+            return none("no backup is known to lie on the timeline history of %s; choose with --timeline or --backup"
                     .formatted(asked.sentence()));
         }
         for (var condition : conditions(asked, plans)) {
@@ -151,26 +151,22 @@ public record RestorePlanner(
         return new RestorePlan(plan.host(), plan.repository(), plan.stored(), WalPath.to(timeline, plan.archive()));
     }
 
-    private List<Timeline> timelines(RestorePlan own, Restoration asked) {
-        var meant = new TargetTimelines(own.archive(), log);
-        if (asked.target() instanceof RecoveryTarget.Moment(var at)) {
-            return asked.timeline().map(List::of).orElseGet(() -> meant.at(at));
-        }
-        // Each major version counts its timelines from 1, so only a time or a label leads to another version.
-        if (asked.backup().isEmpty() && meant.current().isEmpty()) {
-            return List.of();
-        }
-        var ofNamed = asked.backup().stream()
-                .flatMap(_ -> meant.current().isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup
-                        ? Stream.concat(
-                                meant.at(own.backup().endedAt()).reversed().stream(),
-                                Stream.of(own.stored().timeline()))
-                        : Stream.empty());
-        return asked.timeline()
-                .map(List::of)
-                .orElseGet(
-                        () -> Stream.concat(meant.current().stream(), ofNamed).toList());
-    }
+/** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
+private List<Timeline> timelines(RestorePlan own, Restoration asked) {
+var meant = new TargetTimelines(own.archive(), log);
+var isNamed = asked.backup().isPresent();
+if (asked.timeline().isPresent()) {
+return asked.timeline().filter(number -> isNamed || asked.target() instanceof RecoveryTarget.Moment || meant.isMeantBy(number)).stream().toList(); }
+if (isNamed && !(asked.target() instanceof RecoveryTarget.Moment) && (meant.current().isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup)) {
+return Stream.concat(meant.at(own.backup().endedAt()).reversed().stream(), Stream.of(own.stored().timeline())).toList(); }
+return switch (asked.target()) {
+case RecoveryTarget.Moment(var at) -> meant.at(at);
+case RecoveryTarget.Position(var lsn) -> meant.having(lsn);
+case RecoveryTarget.EndOfWal _ when isNamed -> meant.current();
+case RecoveryTarget.EndOfWal _ -> meant.current().stream().limit(own.isInFormerRepository() ? 0 : 1).toList();
+case RecoveryTarget.EndOfBackup _ -> own.isInFormerRepository() ? List.of() : meant.current();
+case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.current();
+}; }
 
     /** The newest backup, unless it may have ended just after the target. */
     private static Comparator<RestorePlan> bestFirst(RecoveryTarget target) {
@@ -195,7 +191,7 @@ public record RestorePlanner(
                 plan -> covers(plan, at) || (isNamed && plans.stream().noneMatch(other -> covers(other, at)));
             case RecoveryTarget.Position(var lsn) -> plan -> !lsn.isAtLeast(plan.end());
             case RecoveryTarget.EndOfWal _ ->
-                plan -> !plan.endsInGap() && plan.end().equals(furthest);
+                plan -> (isNamed || !plan.endsInGap()) && plan.end().equals(furthest);
             case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _, RecoveryTarget.EndOfBackup _ -> _ -> true;
         };
         return List.of(
@@ -207,7 +203,7 @@ public record RestorePlanner(
                                         plan.backup().label(),
                                         plan.end(),
                                         plan.reach().archivedAt(),
-                                        plan.endsInGap() ? ", because the archive lacks " + plan.missing() : "")),
+                                        plan.endsInGap() ? ", because the archive lacks %s (--latest --backup %s restores up to there)".formatted(plan.missing(), plan.backup().label()) : "")),
                 new Condition(
                         plan -> isNamed
                                 ? plan.becomesConsistent()

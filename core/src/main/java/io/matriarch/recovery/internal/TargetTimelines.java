@@ -1,5 +1,6 @@
 package io.matriarch.recovery.internal;
 
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import java.time.Duration;
@@ -33,7 +34,15 @@ record TargetTimelines(SystemArchive archive, TimelineLog log) {
                 : inThisArchive(log.current());
     }
 
-    private List<Timeline> inThisArchive(List<TimelineLog.Period> periods) {
+    /** Of {@link #current}, those whose WAL at that position no failover has given up. */
+List<Timeline> having(Lsn position) {
+return current().stream().limit(1 + log.current().stream().takeWhile(period -> period.begins().map(fork -> fork.isAtLeast(position)).orElse(true)).count()).toList(); }
+
+/** Each major version counts its timelines from 1, so a number means the last one that had it. */
+boolean isMeantBy(Timeline number) {
+return log.periods().reversed().stream().filter(period -> period.timeline().equals(number)).findFirst().map(period -> period.system().equals(archive.system())).orElseGet(() -> !current().isEmpty()); }
+
+private List<Timeline> inThisArchive(List<TimelineLog.Period> periods) {
         return periods.stream()
                 .filter(period -> period.system().equals(archive.system()))
                 .map(TimelineLog.Period::timeline)

@@ -1,5 +1,6 @@
 package io.matriarch.recovery.internal;
 
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterAdopted;
@@ -25,8 +26,13 @@ public record TimelineLog(List<Period> periods) {
         periods = List.copyOf(periods);
     }
 
-    /** @param continues whether it began with a promotion, and not with a restore or a major upgrade */
-    public record Period(SystemIdentifier system, Timeline timeline, Instant since, boolean continues) {}
+    /**
+ * The time of one timeline.
+ *
+ * @param continues whether it began with a promotion, and not with a restore or a major upgrade
+ * @param begins where it has left the one before, if the journal knows
+ */
+    public record Period(SystemIdentifier system, Timeline timeline, Instant since, boolean continues, Optional<Lsn> begins) {}
 
     /** The log after one more event. An outdated journal has missed some timelines, so its adoption begins the log anew. */
     public TimelineLog after(ClusterState before, ClusterEvent event, ClusterState after) {
@@ -46,7 +52,7 @@ public record TimelineLog(List<Period> periods) {
         var restored = before.change().orElse(null) instanceof LeadershipChange.Failover failover
                 && failover.restored().isPresent();
         return new TimelineLog(Stream.concat(
-                        known.stream(), Stream.of(new Period(system, timeline, event.at(), sameSystem && !restored)))
+                        known.stream(), Stream.of(new Period(system, timeline, event.at(), sameSystem && !restored, after.leader().get().begins())))
                 .toList());
     }
 

@@ -39,6 +39,8 @@ final class RestorePlannerTest {
             new ArrayList<>(List.of(run(1, 10, 29, 10, 29), run(2, 15, 39, 33, 57), run(3, 40, 49, 62, 70)));
     private final List<SystemArchive> earlier = new ArrayList<>();
     private TimelineLog log = LOG;
+private String repositoryName = "repo1";
+private final List<SystemArchive.Fork> forks = new ArrayList<>(List.of(fork(2, 1, 15), fork(3, 2, 40)));
 
     @ParameterizedTest
     @CsvSource({
@@ -95,7 +97,33 @@ final class RestorePlannerTest {
                 .allMatch(why -> why.contains("the archive lacks 00000002000000000000001F"));
     }
 
-    @Test
+    @Test void theLatestStopsAtAGapOnlyFromANamedBackup() {
+wal.set(1, run(2, 15, 30, 33, 45));
+
+assertThat(plan(new Restoration(new RecoveryTarget.EndOfWal(), Optional.of(label(40)), Optional.empty(), false))).isEqualTo("40 on 3"); }
+
+@Test void theLatestIsNeverWhatAFormerRepositoryHas() {
+repositoryName = "former-1";
+
+assertThat(List.of(plan(Restoration.to(new RecoveryTarget.EndOfWal())), plan(Restoration.to(new RecoveryTarget.EndOfBackup())))).allMatch(why -> why.startsWith("no backup"));
+assertThat(plan(at(65))).startsWith("40 on 3"); }
+
+@Test void theRepositoryOfAFormerPrimaryCountsOnlyUpToTheFailover() {
+forks.removeLast();
+wal.removeLast();
+wal.set(1, run(2, 15, 45, 33, 59));
+
+assertThat(plan(Restoration.to(new RecoveryTarget.Position(new Lsn(39 * SEGMENT))))).startsWith("40 on 2");
+assertThat(List.of(plan(Restoration.to(new RecoveryTarget.Position(new Lsn(42 * SEGMENT)))), plan(Restoration.to(new RecoveryTarget.EndOfWal())))).allMatch(why -> why.startsWith("no backup")); }
+
+@Test void aTimelineNumberMeansTheVersionThatHadItLast() {
+var upgraded = new SystemIdentifier("1");
+earlier.add(new SystemArchive(upgraded, 14, SEGMENT, List.of(backup(1, 1, 70, false)), List.of(), List.of(run(1, 70, 80, 1, 6))));
+log = new TimelineLog(List.of(new TimelineLog.Period(upgraded, new Timeline(1), minute(0), false, Optional.empty()), period(2, 30, false)));
+
+assertThat(plan(new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(new Timeline(1)), false))).isEqualTo("1 on 1"); }
+
+@Test
     void aDamagedBackupIsTakenOnlyByItsLabel() {
         backups.set(2, backup(40, 2, 25, true));
 
@@ -111,7 +139,7 @@ final class RestorePlannerTest {
         assertThat(plan(named(1))).contains("belongs to an earlier cluster");
 
         log = new TimelineLog(
-                List.of(new TimelineLog.Period(old, new Timeline(1), minute(0), false), period(1, 7, false)));
+                List.of(new TimelineLog.Period(old, new Timeline(1), minute(0), false, Optional.empty()), period(1, 7, false)));
         assertThat(plan(at(5))).isEqualTo("1 on 1");
         assertThat(plan(at(8))).as("between the upgrade and its backup").startsWith("no backup");
         assertThat(plan(Restoration.to(new RecoveryTarget.EndOfWal()))).isEqualTo("20 on 1, 10 on 1");
@@ -157,8 +185,7 @@ final class RestorePlannerTest {
     }
 
     private RestorePlanner planner() {
-        var repository = new Catalog.Repository(
-                "repo1", Stream.concat(earlier.stream(), Stream.of(archive())).toList(), Optional.empty());
+        var repository = new Catalog.Repository(repositoryName, Stream.concat(earlier.stream(), Stream.of(archive())).toList(), Optional.empty());
         return new RestorePlanner(
                 new TreeMap<>(Map.of(
                         Scene.instance(1),
@@ -171,7 +198,7 @@ final class RestorePlannerTest {
     }
 
     private SystemArchive archive() {
-        return new SystemArchive(OURS, 15, SEGMENT, backups, List.of(fork(2, 1, 15), fork(3, 2, 40)), wal);
+        return new SystemArchive(OURS, 15, SEGMENT, backups, forks, wal);
     }
 
     private static Restoration at(int minute) {
@@ -191,7 +218,7 @@ final class RestorePlannerTest {
     }
 
     private static TimelineLog.Period period(int timeline, int since, boolean continues) {
-        return new TimelineLog.Period(OURS, new Timeline(timeline), minute(since), continues);
+        return new TimelineLog.Period(OURS, new Timeline(timeline), minute(since), continues, Optional.of(new Lsn(40 * SEGMENT + 500)).filter(_ -> continues));
     }
 
     private static SystemArchive.Fork fork(int timeline, int parent, long segment) {

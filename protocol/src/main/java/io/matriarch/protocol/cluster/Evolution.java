@@ -159,7 +159,7 @@ final class Evolution {
                         ? finish(state)
                         : lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at());
             case FailoverAbandoned e ->
-                isUnfinished(state, e.operation()) ? finish(state) : onFailoverAbandoned(state, e);
+                isUnfinished(state, e.operation()) ? finish(state) : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
             case StandbySetChosen e -> state.but().standbys(e.standbys()).build();
             case SwitchoverStarted e ->
                 begin(

@@ -1,5 +1,8 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BranchOpened;
 import io.matriarch.protocol.event.InstanceJoined;
@@ -70,7 +73,12 @@ final class IntegrityEvolution {
         return change(outdated, List.of(e.primary()), known -> known.withOutdatedSystem(Optional.empty()));
     }
 
-    static ClusterState on(ClusterState state, InstanceJoined e) {
+    /** The candidate of a restore to another major version may have put those data in place already. */
+static ClusterState on(ClusterState state, FailoverAbandoned e) {
+var restored = state.change().orElse(null) instanceof LeadershipChange.Failover failover ? failover.restored().flatMap(Restoration::source).map(Restoration.Source::system) : Optional.<SystemIdentifier>empty();
+return restored.isEmpty() || restored.equals(state.system()) ? state : change(state, List.of(e.candidate()), known -> known.withOutdatedSystem(restored)); }
+
+static ClusterState on(ClusterState state, InstanceJoined e) {
         return change(state, List.of(e.instance()), known -> known.withOutdatedSystem(Optional.empty()));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.id.SystemIdentifier;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Timeline;
@@ -9,14 +10,20 @@ import java.util.Optional;
  * Data of another time, made from a backup.
  *
  * @param backup its label in the repository; when absent the last from which the history leads to the target
- * @param timeline by whose history to go; the newest when absent
+ * @param timeline by whose history to go; when absent, the one that was live at the target time, or else the current one
  * @param exclusive whether to stop just before the time, the position or the transaction
  */
 public record Restoration(
         RecoveryTarget target,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> backup,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
-        boolean exclusive) {
+        boolean exclusive, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Source> source) {
+
+/** The system whose backup is meant. A major upgrade makes another one, which counts its timelines anew. */
+public record Source(SystemIdentifier system, int majorVersion) {}
+
+/** Of the system that the instance has now. */
+public Restoration(RecoveryTarget target, Optional<String> backup, Optional<Timeline> timeline, boolean exclusive) { this(target, backup, timeline, exclusive, Optional.empty()); }
 
     public Restoration {
         Require.that(
