@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.NodeView;
 import io.matriarch.calendar.Crontab;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
@@ -39,7 +40,7 @@ final class BackupTimes {
             return Optional.empty();
         }
         var leader = state.leader().get();
-        var archive = seen.node(leader.instance()).word().flatMap(AgentReport::archive);
+        var archive = seen.node(leader.instance()).word().flatMap(AgentReport::archive).filter(_ -> !hasDamagedBackups(seen.node(leader.instance())));
         return due(declared.get(), leader.since(), archive, last, ordered, now);
     }
 
@@ -76,4 +77,7 @@ final class BackupTimes {
                 declared.isRemote() || !archive.backups().getLast().endedAt().isBefore(ledSince);
         return goesOn ? Optional.empty() : Optional.of(BackupType.INCR);
     }
+
+/** Then the agent says when another one is of use. */
+private static boolean hasDamagedBackups(NodeView primary) { return primary.storage().integrityOrNone().archive().filter(health -> !health.damagedBackups().isEmpty()).isPresent(); }
 }

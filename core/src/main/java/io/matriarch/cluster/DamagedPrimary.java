@@ -17,7 +17,9 @@ import java.util.Optional;
 /** A failover promotes a member with damaged pages if only that one has every commit. It hands over once a sound standby has caught up. */
 final class DamagedPrimary {
 
-    /** Also the pause after a switchover that was aborted. */
+    /** Each attempt that is aborted has interrupted the writes. */
+private static final Duration AGAIN = Duration.ofHours(6);
+
     private static final Duration SETTLED = Duration.ofMinutes(1);
 
     private DamagedPrimary() {}
@@ -27,7 +29,8 @@ final class DamagedPrimary {
         var wasPromotedDamaged = damage(state, leader.instance())
                 .filter(found -> found.at().isBefore(leader.since()))
                 .isPresent();
-        if (!wasPromotedDamaged || state.paused() || now.isBefore(leader.since().plus(SETTLED))) {
+        var wasTried = state.instance(leader.instance()).flatMap(primary -> primary.integrityOrNone().switchoverAt()).filter(at -> now.isBefore(at.plus(AGAIN))).isPresent();
+if (!wasPromotedDamaged || wasTried || state.paused() || now.isBefore(leader.since().plus(SETTLED))) {
             return List.of();
         }
         var decision = OwnAccord.decide(

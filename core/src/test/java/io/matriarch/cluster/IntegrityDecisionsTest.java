@@ -109,6 +109,9 @@ final class IntegrityDecisionsTest {
                 .isInstanceOf(SwitchoverStarted.class)
                 .asString()
                 .contains("pg-test-1 has damaged pages");
+
+scene.commanded(new ClusterCommand.Abort(Optional.empty(), false)).after(Duration.ofMinutes(2)).primaryAt(1, END).standbyAt(2, END).standbyAt(3, END);
+assertThat(DamagedPrimary.events(scene.state(), scene.state().leader().orElseThrow(), scene.seen(), scene.now(), context(scene).ids())).as("not again at once").isEmpty();
     }
 
     @Test
@@ -137,7 +140,14 @@ final class IntegrityDecisionsTest {
                 .contains("BACKUP_INCR", "a gap");
     }
 
-    @Test
+    @Test void aStandbyIsToldOfADamagedBackupOfItsFiles() {
+var backups = List.of(new ArchiveHealth.DamagedBackup("20260101-010000F", Optional.of("pg-test-3"), scene.now()));
+scene.withStorage(1, StorageReport.NONE.with(new IntegrityReport(Optional.empty(), Optional.of(new ArchiveHealth(List.of(), Optional.empty(), backups, Optional.empty())), List.of(), List.of())));
+
+assertThat(orders(3).damagedBackups()).isEqualTo(backups);
+assertThat(orders(2)).isEqualTo(JobOrders.NONE); }
+
+@Test
     void drillsAlternateButAFailedOneIsRepeated() {
         var oldest = new ArrayList<Boolean>();
         for (var result : List.of(PASSED, JobResult.failed(Duration.ZERO, "wrong key"), PASSED, PASSED)) {

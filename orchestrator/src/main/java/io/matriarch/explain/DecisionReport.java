@@ -141,7 +141,7 @@ public record DecisionReport(
                 .findFirst();
         if (verdict.verdict() != CandidateVerdict.Verdict.ELIGIBLE
                 || chosen.flatMap(CandidateVerdict::lagBytes).isEmpty()
-                || verdict.lagBytes().isEmpty()) {
+                || verdict.reason().contains("damaged pages") || verdict.lagBytes().isEmpty()) {
             return verdict.reason();
         }
         var behind = verdict.lagBytes().get() - chosen.get().lagBytes().get();

@@ -187,7 +187,7 @@ public final class RiskAssessment {
         return Collections.max(List.of(forecast.untilFenced(), replay)).plus(PROMOTION);
     }
 
-    private static List<String> ties(Ruling ruling) {
+    private List<String> ties(Ruling ruling) {
         var lag = ruling.candidates().stream()
                 .filter(verdict -> verdict.verdict() == CandidateVerdict.Verdict.CHOSEN)
                 .findFirst()
@@ -197,7 +197,7 @@ public final class RiskAssessment {
                 .filter(verdict -> verdict.lagBytes()
                         .filter(own -> own - lag.orElseThrow() <= IN_TRANSIT_BYTES)
                         .isPresent())
-                .map(verdict -> verdict.instance().value())
+                .filter(verdict -> state.instance(verdict.instance()).flatMap(member -> member.integrityOrNone().pageDamage()).isEmpty()).map(verdict -> verdict.instance().value())
                 .toList();
     }
 }

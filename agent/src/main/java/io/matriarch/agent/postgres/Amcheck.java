@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Runs pg_amcheck on all databases of a server, and tells damage from errors that say nothing about the data. */
-record Amcheck(JobRun run, Programs programs, Path sockets, int port) {
+record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean isInUse) {
 
     static final String APPLICATION = "matriarch-check";
     static final int NICENESS = 19;
@@ -23,13 +24,17 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port) {
     /** In verbose mode an error has its SQLSTATE. */
     private static final Pattern ERROR = Pattern.compile(":\\s+(?:ERROR|FATAL):\\s+([0-9A-Z]{5}): (.*)");
 
-    /** data_corrupted, index_corrupted, io_error and undefined_file. */
+    /** An undefined name in the function of an index, which pg_amcheck calls with an empty search_path. */
+private static final Pattern UNDEFINED_NAME = Pattern.compile("(?m)^btree index .*\\n\\s+ERROR:\\s+42(883|P01|704):");
+
+/** data_corrupted, index_corrupted, io_error and undefined_file. */
     private static final List<String> DAMAGE = List.of("XX001", "XX002", "58030", "58P01");
 
     /** @param unchecked the relations at which it was stopped for another reason, such as a recovery conflict */
     record Report(List<String> damage, List<String> unchecked) {
 
-        static Report parse(String output) {
+        /** @param isInUse whether relations may have been dropped meanwhile */
+static Report parse(String output, boolean isInUse) {
             var report = new Report(new ArrayList<>(), new ArrayList<>());
             for (var entry : output.split("(?m)^(?=heap table \"|btree index \")", -1)) {
                 var text = entry.lines().limit(2).map(String::strip).collect(Collectors.joining(" "));
@@ -39,8 +44,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port) {
                 }
                 if (!error.find()) {
                     (text.contains("\", block ") ? report.damage : report.unchecked).add(text);
-                } else if (!error.group(2).startsWith("could not open relation with OID")
-                        && !error.group(1).equals("42P01")) {
+                } else if (!isInUse || !error.group(2).startsWith("could not open relation with OID")) {
                     (DAMAGE.contains(error.group(1)) ? report.damage : report.unchecked)
                             .add(text.substring(0, error.start()) + ": " + error.group(2));
                 }
@@ -51,34 +55,11 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port) {
 
     /** @throws IOException if it has found no damage, but has not checked everything; a relation that was dropped meanwhile does not count */
     void check(String... options) throws IOException {
-        run.begin("amcheck");
-        var words = new ArrayList<>(List.of(
-                programs.of("pg_amcheck").toString(),
-                "--host=" + sockets,
-                "--port=" + port,
-                "--username=" + Configuration.SUPERUSER,
-                "--no-password",
-                "--all",
-                "--heapallindexed",
-                "--on-error-stop",
-                "--verbose",
-                "--progress"));
-        words.addAll(List.of(options));
-        var environment = new TreeMap<String, String>();
-        environment.put("PGAPPNAME", APPLICATION);
-        environment.put(
-                "PGOPTIONS",
-                AgentSession.SUPERUSER_OPTIONS
-                        + " -c lc_messages=C -c client_connection_check_interval=1s -c session_replication_role=replica -c ignore_checksum_failure=off -c zero_damaged_pages=off"
-                        + (programs.major() >= 17 ? " -c transaction_timeout=0" : ""));
-        var skipped = new AtomicReference<>(Optional.<String>empty());
-        var exited = exitOf(run.directory().commands(NICENESS).run(words, environment, LONGEST, line -> {
-            shareIn(line).ifPresent(run::progress);
-            if (line.contains("skipping database")) {
-                skipped.set(Optional.of(line));
-            }
-        }));
-        var report = Report.parse(exited.output());
+var skipped = new AtomicReference<>(Optional.<String>empty());
+var thorough = execute(Stream.concat(Stream.of(options), Stream.of("--heapallindexed")).toList(), skipped);
+var triesAgain = UNDEFINED_NAME.matcher(thorough.output()).find() && Report.parse(thorough.output(), isInUse).damage().isEmpty();
+var exited = triesAgain ? execute(List.of(options), skipped) : thorough;
+var report = Report.parse(exited.output(), isInUse);
         report.damage().forEach(run::found);
         var incomplete = report.unchecked().stream()
                 .findFirst()
@@ -91,7 +72,37 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port) {
         }
     }
 
-    /** By the last percentage in a line of {@code --progress}, of 1. */
+    
+
+private Commands.Ran.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped) throws IOException {
+run.begin("amcheck");
+var words = new ArrayList<>(List.of(
+                programs.of("pg_amcheck").toString(),
+                "--host=" + sockets,
+                "--port=" + port,
+                "--username=" + Configuration.SUPERUSER,
+                "--no-password",
+                "--all",
+                "--on-error-stop",
+                "--verbose",
+                "--progress"));
+        words.addAll(options);
+        var environment = new TreeMap<String, String>();
+        environment.put("PGAPPNAME", APPLICATION);
+        environment.put(
+                "PGOPTIONS",
+                AgentSession.SUPERUSER_OPTIONS
+                        + " -c lc_messages=C -c client_connection_check_interval=1s -c session_replication_role=replica -c ignore_checksum_failure=off -c zero_damaged_pages=off"
+                        + (programs.major() >= 17 ? " -c transaction_timeout=0" : ""));
+        return exitOf(run.directory().commands(NICENESS).run(words, environment, LONGEST, line -> {
+            shareIn(line).ifPresent(run::progress);
+            if (line.contains("skipping database")) {
+                skipped.set(Optional.of(line));
+            }
+        }));
+        }
+
+/** By the last percentage in a line of {@code --progress}, of 1. */
     static Optional<Double> shareIn(String line) {
         return PERCENT.matcher(line)
                 .results()

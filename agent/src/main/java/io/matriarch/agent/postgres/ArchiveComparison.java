@@ -1,5 +1,9 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.spec.BackupSpec;
+import java.util.Map;
+import java.util.stream.Stream;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.backup.SystemArchive;
@@ -29,13 +33,17 @@ final class ArchiveComparison {
     private String offered = "";
 
     /** @param backupNeeded why what is committed now cannot be restored from this repository */
-    record Result(List<ArchiveHealth.Gap> gaps, Optional<String> backupNeeded, List<String> damagedBackups) {
-        static final Result UNKNOWN = new Result(List.of(), Optional.empty(), List.of());
-    }
+    record Result(List<ArchiveHealth.Gap> gaps, Optional<String> backupNeeded, List<ArchiveHealth.DamagedBackup> damagedBackups, boolean archives) {
+        }
 
-    private Result last = Result.UNKNOWN;
+private List<ArchiveHealth.Gap> known = List.of();
 
-    ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
+/** The gap to report if the backups of that system vanish. */
+private Optional<Map.Entry<SystemIdentifier, String>> oldestWal = Optional.empty();
+
+private Optional<String> emptiedFrom = Optional.empty();
+
+ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
         this.data = data;
         this.files = files;
         this.repository = repository;
@@ -47,26 +55,26 @@ final class ArchiveComparison {
      * @param archiver as it was before this call
      * @param archives whether WAL reaches the repository now
      */
-    synchronized Result compare(SystemIdentifier system, Archiver.Status archiver, boolean archives, boolean wantsFirst)
+    synchronized Result compare(SystemIdentifier system, Archiver.Status archiver, boolean archives, BackupSpec declared)
             throws IOException {
         var history = new HistoryFiles(data, files).read(archiver.timeline());
         var archive = read(system);
-        if (archive.filter(found -> !last.gaps().containsAll(gaps(pathOf(found, history), archiver)))
+        if (archive.filter(found -> !known.containsAll(gaps(pathOf(found, history), archiver)))
                 .isPresent()) {
             archive = read(system);
         }
-        last = archive.isEmpty()
-                ? new Result(
-                        List.of(),
-                        Optional.of(repository.name() + " has no backup").filter(_ -> wantsFirst),
-                        List.of())
-                : compare(archive.get(), history, archiver, archives);
-        return last;
-    }
+        if (archive.isEmpty()) {
+emptiedFrom = oldestWal.filter(seen -> seen.getKey().equals(system)).map(Map.Entry::getValue);
+return new Result(emptied(true).toList(), Optional.of(repository.name() + " has no backup").filter(_ -> declared.beginsByItself() || emptiedFrom.isPresent()), List.of(), archives); }
+var first = archive.get().backups().getFirst();
+oldestWal = Optional.of(Map.entry(system, archive.get().segmentName(first.timeline(), archive.get().segmentOf(first.backup().from()))));
+return compare(archive.get(), history, archiver, archives, !BackrestOptions.repository(declared, repository.number()).containsKey("path")); }
 
-    private Result compare(SystemArchive archive, TimelineHistory history, Archiver.Status archiver, boolean archives)
-            throws IOException {
-        var path = pathOf(archive, history);
+private Stream<ArchiveHealth.Gap> emptied(boolean open) { return emptiedFrom.map(segment -> new ArchiveHealth.Gap(repository.name(), segment, open)).stream(); }
+
+/** @param isPerHost then the timelines of other primaries are in their repositories, and are no gap */
+private Result compare(SystemArchive archive, TimelineHistory history, Archiver.Status archiver, boolean archives, boolean isPerHost) throws IOException {
+var path = pathOf(archive, history);
         if (archives && !archive.forks().containsAll(TimelineHistory.of(path).forks())) {
             var name = TimelineHistory.fileName(history.current());
             if (!UnarchivedWal.offerAgain(data, name)) {
@@ -77,13 +85,14 @@ final class ArchiveComparison {
         var isRepaired = archives
                 && !sound.isEmpty()
                 && offerAgain(path, path.reach(sound.getLast()).end(), archiver.nextSegment(archive.segmentBytes()));
-        var gaps = gaps(path, archiver).stream()
+        known = gaps(path, archiver);
+var gaps = known.stream()
                 .filter(gap -> !(gap.open() && isRepaired))
                 .toList();
         var damaged = archive.backups().reversed().stream()
                 .takeWhile(SystemArchive.StoredBackup::damaged)
                 .limit(3)
-                .map(stored -> stored.backup().label())
+                .map(ArchiveHealth.DamagedBackup::of)
                 .toList();
         var needed = gaps.stream()
                 .filter(ArchiveHealth.Gap::open)
@@ -93,7 +102,9 @@ final class ArchiveComparison {
                         .filter(_ -> sound.isEmpty()))
                 .or(() -> Optional.of("the last backup in %s has checksum errors".formatted(repository.name()))
                         .filter(_ -> !damaged.isEmpty()));
-        return new Result(gaps, needed, damaged);
+        var written = Stream.concat(Stream.of(history.current()), archive.wal().stream().map(SystemArchive.WalRun::timeline)).map(timeline -> "%08X".formatted(timeline.value())).toList();
+var own = gaps.stream().filter(gap -> !isPerHost || written.stream().anyMatch(gap.segment()::startsWith));
+return new Result(Stream.concat(emptied(false), own).toList(), needed, damaged, archives);
     }
 
     private Optional<SystemArchive> read(SystemIdentifier system) throws IOException {

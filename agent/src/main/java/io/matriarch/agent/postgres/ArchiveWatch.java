@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.function.IntPredicate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,40 +58,39 @@ final class ArchiveWatch {
                 last.health().archivedAt()));
     }
 
-    /** @param hasRoom whether WAL may be written to the repositories */
+    /** @param hasRoom whether WAL may be written to repository 1 or 2 */
     ArchiveReport asStandby(
-            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, boolean hasRoom) {
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
         seen = Optional.empty();
-        if (hasRoom && !backups.isRemote()) {
-            archiveOwed(settings, repositories.getFirst());
-        }
+        var local = repositories.stream().filter(one -> !backups.isRemote(one.number()) && hasRoom.test(one.number())).toList();
+if (!local.isEmpty()) { archiveOwed(settings, local); }
         return report(settings, repositories.getFirst().info());
     }
 
     ArchiveReport asPrimary(
-            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, boolean hasRoom) {
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
         var generation = retries.generation();
         var status = archiver.status(settings);
         var system = inspection.system();
         var troubles = new ArrayList<String>();
         var reports = new ArrayList<ArchiveReport>();
         var results = new ArrayList<ArchiveComparison.Result>();
-        var archives = hasRoom
-                && status.filter(known -> !known.off() && !known.failing()).isPresent();
+        // With two, PostgreSQL also fails for the one that is down, while the other gets its WAL.
+var archives = status.filter(known -> !known.off() && (!known.failing() || repositories.size() > 1)).isPresent();
         comparisons.keySet().retainAll(repositories);
         for (var repository : repositories) {
-            try {
-                reports.add(report(settings, hasRoom ? makeReady(settings, repository) : repository.info()));
+            var isWritable = hasRoom.test(repository.number());
+try { reports.add(report(settings, isWritable ? makeReady(settings, repository) : repository.info()));
                 if (status.isPresent() && system.isPresent()) {
                     results.add(comparisons
                             .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
-                            .compare(system.get(), status.get(), archives, backups.beginsByItself()));
+                            .compare(system.get(), status.get(), archives && isWritable, backups));
                 }
             } catch (IOException e) {
                 troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
             }
         }
-        status.ifPresent(known -> note(results, known, archives, generation));
+        status.ifPresent(known -> note(results, known, generation));
         if (results.size() == repositories.size()
                 && results.stream().allMatch(result -> result.backupNeeded().isEmpty())) {
             retries.satisfied(generation);
@@ -105,10 +106,9 @@ final class ArchiveWatch {
 
     /** Another backup of damaged data would be damaged too. */
     private void note(
-            List<ArchiveComparison.Result> results, Archiver.Status status, boolean archives, long generation) {
+            List<ArchiveComparison.Result> results, Archiver.Status status, long generation) {
         var needed = results.stream()
-                .filter(result -> archives
-                        && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
+                .filter(result -> result.archives() && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
                 .flatMap(result -> result.backupNeeded().stream())
                 .findFirst();
         seen = Optional.of(new Seen(
@@ -124,20 +124,17 @@ final class ArchiveWatch {
                 generation));
     }
 
-    /** Also marks this instance as damaged if a backup of its files is. */
+    /** An incremental backup would inherit the errors of the last one for each file that has not changed. */
+boolean needsFull(Stanza stanza) { return stanza.newest().filter(SystemArchive.StoredBackup::damaged).isPresent() && damage.read().isEmpty(); }
+
+/** Also marks this instance as damaged if a backup of its files is. */
     ArchiveReport report(ServerSettings settings, Stanza stanza) {
         var system = inspection.system();
         stanza.archives().stream()
                 .filter(archive -> system.equals(Optional.of(archive.system())))
                 .flatMap(archive -> archive.backups().stream())
-                .filter(stored -> stored.damaged()
-                        && stored.source()
-                                .equals(Optional.of(settings.instance().value())))
-                .forEach(stored -> damage.note(
-                        stored.backup().endedAt(),
-                        "backup %s found checksum errors"
-                                .formatted(stored.backup().label())));
-        return stanza.report(system);
+                .filter(SystemArchive.StoredBackup::damaged).map(ArchiveHealth.DamagedBackup::of).filter(backup -> backup.isOf(settings.instance())).forEach(damage::note);
+return stanza.report(system);
     }
 
     /** Creates the stanza, or takes it over from the system that this one has replaced. Another one could archive nothing any more, so it has to be gone. */
@@ -165,7 +162,7 @@ final class ArchiveWatch {
     }
 
     /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. */
-    private void archiveOwed(ServerSettings settings, BackrestRepository repository) {
+    private void archiveOwed(ServerSettings settings, List<BackrestRepository> repositories) {
         var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
             var owed = UnarchivedWal.owed(home.data());
@@ -179,7 +176,7 @@ final class ArchiveWatch {
                     return;
                 }
                 if (Files.exists(file) && Files.size(file) > 0) {
-                    repository.ask("--no-archive-async", "archive-push", file.toString());
+                    for (var repository : repositories) { repository.ask("--no-archive-async", "archive-push", file.toString()); }
                 }
                 UnarchivedWal.isArchived(file);
             }

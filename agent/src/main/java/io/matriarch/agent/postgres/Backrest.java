@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.IntPredicate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -88,9 +89,10 @@ public final class Backrest implements Backups {
         try {
             var declared = repositories.declared(settings.instance().cluster());
             expiry.resume(leads ? declared : List.of());
-            var found = leads
-                    ? watch.asPrimary(settings, backups, declared, lack.isEmpty())
-                    : watch.asStandby(settings, backups, declared, lack.isEmpty());
+            IntPredicate hasRoom = number -> room.lack(backups, number, 0).isEmpty();
+var found = leads
+                    ? watch.asPrimary(settings, backups, declared, hasRoom)
+                    : watch.asStandby(settings, backups, declared, hasRoom);
             return new ArchiveReport(
                     found.backups(),
                     found.archivedUpTo(),
@@ -153,10 +155,11 @@ public final class Backrest implements Backups {
         }
     }
 
-    private Outcome takeAndCheck(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
+    private Outcome takeAndCheck(ServerSettings settings, BackupType asked, Consumer<Progress> progress) {
         try {
             var declared = repositories.declared(settings.instance().cluster());
             var before = ready(settings, declared);
+var type = before.values().stream().anyMatch(watch::needsFull) ? BackupType.FULL : asked;
             var lack = before.values().stream()
                     .filter(_ -> declared.size() == 1)
                     .findFirst()
@@ -195,13 +198,8 @@ public final class Backrest implements Backups {
         var after = repository.info();
         watch.report(settings, after);
         var taken = after.newest().filter(_ -> !after.newest().equals(before.newest()));
-        var expires = settings.cluster()
-                .around()
-                .backups()
-                .filter(backups -> "n".equals(backups.options().global().get("expire-auto")))
-                .isEmpty();
-        taken.filter(stored -> expires && !stored.damaged()).ifPresent(_ -> expiry.allow(repository));
-        return taken.filter(SystemArchive.StoredBackup::damaged)
+        taken.filter(stored -> !stored.damaged()).ifPresent(_ -> expiry.allow(repository, after, settings.cluster().around().backups().orElse(BackupSpec.LOCAL)));
+return taken.filter(SystemArchive.StoredBackup::damaged)
                 .map(stored ->
                         "backup %s has pages with checksum errors, so it replaces no older one; `matriarch check %s %s` names the relations"
                                 .formatted(

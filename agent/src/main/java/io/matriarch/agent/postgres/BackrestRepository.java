@@ -38,7 +38,10 @@ final class BackrestRepository {
         return name;
     }
 
-    List<String> command(List<String> words) {
+    /** 1 or 2, of one that is declared. */
+int number() { return name.equals("repo2") ? 2 : 1; }
+
+List<String> command(List<String> words) {
         return Stream.concat(
                         Stream.of(
                                 BackrestFiles.PROGRAM,

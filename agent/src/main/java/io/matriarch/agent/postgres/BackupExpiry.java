@@ -1,5 +1,11 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import java.util.Map;
+import java.util.Objects;
+import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -28,7 +34,9 @@ final class BackupExpiry {
     /** pgBackRest runs no backup beside an expiry. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final Set<BackrestRepository> due = ConcurrentHashMap.newKeySet();
+    /** With the command for each. */
+private final Map<BackrestRepository, List<String>> due = new ConcurrentHashMap<>();
+
     private volatile Deadline held;
     private volatile boolean running;
     private volatile Optional<String> failure = Optional.empty();
@@ -69,13 +77,18 @@ final class BackupExpiry {
         }
     }
 
-    void allow(BackrestRepository repository) {
-        due.add(repository);
-    }
+/** pgBackRest counts a damaged full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
+void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared) {
+var options = BackrestOptions.repository(declared, repository.number());
+var full = stanza.archives().stream().flatMap(archive -> archive.backups().stream()).filter(stored -> stored.backup().type() == BackupType.FULL).toList();
+var damaged = full.stream().filter(SystemArchive.StoredBackup::damaged).count();
+var byTime = "time".equals(options.get("retention-full-type"));
+if (!"n".equals(declared.options().global().get("expire-auto")) && !(byTime && full.getLast().damaged())) {
+due.put(repository, byTime || damaged == 0 ? List.of("expire") : List.of("--repo1-retention-full=" + (Long.parseLong(Objects.requireNonNull(options.get("retention-full"))) + damaged), "expire")); } }
 
     /** Catches up after a hold, without blocking. */
     void resume(List<BackrestRepository> declared) {
-        due.retainAll(declared);
+        due.keySet().retainAll(declared);
         if (!due.isEmpty() && held.hasPassed()) {
             Thread.ofVirtual().name("expire").start(() -> {
                 if (lock.tryLock()) {
@@ -91,10 +104,10 @@ final class BackupExpiry {
 
     private void expire() {
         running = true;
-        for (var repository : List.copyOf(due)) {
+        for (var command : due.entrySet()) { var repository = command.getKey();
             if (held.hasPassed()) {
                 try {
-                    repository.run(TIMEOUT, List.of("expire"));
+                    repository.run(TIMEOUT, command.getValue());
                     due.remove(repository);
                 } catch (IOException e) {
                     failure = Optional.of(

@@ -43,7 +43,9 @@ record BackupRecovery(
     /** PostgreSQL's words. */
     static final String MISSED = "recovery ended before configured recovery target was reached";
 
-    private static final Duration LONGEST = Duration.ofDays(2);
+    static final String LATER_TABLESPACE = "a tablespace was created after backup";
+
+private static final Duration LONGEST = Duration.ofDays(2);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /**
@@ -185,7 +187,8 @@ var bytes = source.plan().backup().bytes()
         histories.skipTo(new Timeline(used + 1), TimelineHistory.of(plan.path()));
         var replayed = new ReplayedWal(target, plan.archive().segmentBytes());
         var total = (double) Math.max(1, plan.walBytes(restoration.target()));
-        Tablespaces.freeze(target, protectsTablespaces);
+        endWithThisAgent();
+Tablespaces.freeze(target, protectsTablespaces);
         try {
             Periodic.during(() -> replay(password), () -> {
                 replayed.prune()
@@ -217,7 +220,13 @@ var bytes = source.plan().backup().bytes()
         return history.begin();
     }
 
-    /** Removes what pgBackRest has added for the recovery. */
+    /** Without the agent nothing would watch the disk. PostgreSQL takes an exit code above 125 for fatal; /proc/1 is missing where processes are hidden. */
+private void endWithThisAgent() throws IOException {
+var file = target.resolve("postgresql.auto.conf");
+var guard = "test -d /proc/%d || test ! -d /proc/1 || exit 126; ".formatted(ProcessHandle.current().pid());
+Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("(?m)^restore_command = '", "$0" + guard), StandardCharsets.ISO_8859_1); }
+
+/** Removes what pgBackRest has added for the recovery. */
     void forgetRecoverySettings() throws IOException {
         var file = target.resolve("postgresql.auto.conf");
         var kept = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
@@ -253,7 +262,7 @@ var bytes = source.plan().backup().bytes()
 
     private String whyNotRecovered(Commands.Ran.Exited exited) {
         if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
-            return "a tablespace was created after backup %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
+            return LATER_TABLESPACE + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
                     .formatted(source.plan().backup().label());
         }
         var said = exited.errors()

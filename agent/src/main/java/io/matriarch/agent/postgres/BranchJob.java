@@ -29,6 +29,7 @@ record BranchJob(JobRun run) {
     private static final int PORTS = 100;
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(2);
+private static final Duration AFTER_FAILED_START = Duration.ofSeconds(30);
 
     /** The orchestrator ends a branch at its TTL; the agent only if there is none. */
     private static final Duration GRACE = Duration.ofMinutes(1);
@@ -77,8 +78,9 @@ record BranchJob(JobRun run) {
         while (!Thread.currentThread().isInterrupted() && run.host().clock().millis() < open.expiresAtMillis()) {
             BackupRecovery.requireReserve(
                     run.directory().root(), run.directory().reserveBytes());
-            server.start();
-            waiting.until(waiting.deadline(POLL), POLL, () -> false);
+            var pause = POLL;
+try { server.start(); } catch (IOException e) { LOG.warn("branch {}: {}", run.directory().id(), e.getMessage()); pause = AFTER_FAILED_START; }
+waiting.sleep(pause);
         }
     }
 
@@ -98,18 +100,18 @@ record BranchJob(JobRun run) {
                         "port %d is in use on %s; choose another with --port".formatted(first, address)));
     }
 
-    /** A password that was changed since, or a role that was dropped or locked, must not work again. If the member's server is down, only the inventory's users log in. */
+    /** A password that was changed since, or a role that was dropped or locked, must not work again. If the member's server is down or delayed, only the inventory's users log in. */
     private void copyLogins(Sql copy) throws IOException {
         try (var live = run.host().connect(run.settings())) {
-            var isUp = live.ask(ANSWER, connection -> true).toOptional().isPresent();
-            if (!isUp) {
-                LOG.info("the server is down, so the branch has only the logins of the inventory");
+            var isCurrent = run.settings().delay().isEmpty() && live.ask(ANSWER, connection -> true).toOptional().isPresent();
+            if (!isCurrent) {
+                LOG.info("the server is down or delayed, so the branch has only the logins of the inventory");
             }
             var declared = new TreeMap<String, Secret>();
             run.settings().rolePasswords().forEach((role, password) -> declared.put(role.value(), password));
             for (var role : copy.values(
                     ANSWER, "SELECT rolname FROM pg_authid WHERE rolcanlogin AND rolname <> current_user")) {
-                var login = isUp
+                var login = isCurrent
                         ? live
                                 .values(
                                         ANSWER,

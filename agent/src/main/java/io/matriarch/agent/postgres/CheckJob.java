@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,31 +29,21 @@ record CheckJob(JobRun run) {
         var port = run.settings().cluster().port();
         awaitExtension();
         var lowered = new AtomicReference<>(List.<String>of());
-        try (var sql = host.connect(run.settings())) {
-            var readsPages = programs.major() >= FIRST_WITH_BLACKHOLE
-                    && sql.values(ANSWER, "SHOW data_checksums").contains("on");
-            Periodic.during(
-                    () -> {
-                        new Amcheck(
-                                        run,
-                                        programs,
-                                        Objects.requireNonNull(
-                                                ServerFiles.socket(host.home().sockets(), port)
-                                                        .getParent()),
-                                        port)
-                                .check();
-                        if (readsPages) {
-                            verifyChecksums(programs);
-                        }
-                    },
-                    () -> lowerPriority(sql, lowered));
-        } finally {
+        // Before 15, only a server without tablespaces can send a base backup to /dev/null.
+var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE || Tablespaces.links(host.home().data()).isEmpty();
+try (var sql = host.connect(run.settings())) {
+var hasChecksums = sql.values(ANSWER, "SHOW data_checksums").contains("on");
+var sockets = Objects.requireNonNull(ServerFiles.socket(host.home().sockets(), port).getParent());
+Periodic.during(() -> {
+new Amcheck(run, programs, sockets, port, true).check();
+if (hasChecksums && canReadPages) { verifyChecksums(programs); }
+}, () -> lowerPriority(sql, lowered));
+} finally {
             run.findings().stream()
                     .findFirst()
                     .ifPresent(finding -> host.damage().note(host.clock().instant(), finding));
         }
-        if (run.findings().isEmpty()) {
-            host.damage().clear(began);
+        if (run.findings().isEmpty() && (canReadPages || host.damage().read().filter(mark -> mark.contains("checksum")).isEmpty())) { host.damage().clear(began);
         }
     }
 
@@ -70,7 +61,7 @@ record CheckJob(JobRun run) {
                         "this standby has not yet replayed the creation of amcheck in %s; run the check again later"
                                 .formatted(missing.getFirst()));
             }
-            waiting.until(waiting.deadline(Duration.ofSeconds(1)), Duration.ofSeconds(1), () -> false);
+            waiting.sleep(Duration.ofSeconds(1));
         }
     }
 
@@ -111,15 +102,15 @@ record CheckJob(JobRun run) {
         var environment = new TreeMap<String, String>();
         environment.put("PGOPTIONS", AgentSession.OPTIONS + " -c client_min_messages=warning");
         // Without WAL it would wait for the archiver.
-        var words = List.of(
-                programs.of("pg_basebackup").toString(),
+        var words = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >/dev/null", "sh", programs.of("pg_basebackup").toString(),
                 "--dbname=" + connection,
                 "--no-password",
-                "--target=blackhole",
+                
                 "--wal-method=fetch",
                 "--checkpoint=fast",
                 "--no-manifest",
-                "--progress");
+                "--progress"));
+words.addAll(programs.major() >= FIRST_WITH_BLACKHOLE ? List.of("--target=blackhole") : List.of("--format=tar", "--pgdata=-"));
         var exited = Amcheck.exitOf(run.directory()
                 .commands(Amcheck.NICENESS)
                 .run(words, environment, Amcheck.LONGEST, line -> {

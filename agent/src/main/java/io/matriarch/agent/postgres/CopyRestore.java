@@ -30,17 +30,16 @@ record CopyRestore(JobRun run, int niceness) {
                         Optional.empty(),
                         timeline,
                         false));
-        restore(
-                oldest ? oldestWithAllTablespaces(sources) : sources.getFirst(),
-                new Restoration(
-                        new RecoveryTarget.RestorePoint(
-                                Preparation.nameOf(run.directory().id())),
-                        Optional.empty(),
-                        timeline,
-                        false));
-    }
+        var target = new Restoration(new RecoveryTarget.RestorePoint(Preparation.nameOf(run.directory().id())), Optional.empty(), timeline, false);
+var source = oldest ? oldestWithAllTablespaces(sources) : sources.getFirst();
+try { restore(source, target); } catch (IOException e) {
+// No manifest shows a tablespace that was created and dropped again.
+if (source.equals(sources.getFirst()) || !ServerFiles.describe(e).contains(BackupRecovery.LATER_TABLESPACE)) { throw e; }
+run.directory().delete();
+run.host().files().directory(run.directory().root());
+restore(sources.getFirst(), target); } }
 
-    void to(List<BackrestRepository> among, Restoration restoration) throws IOException {
+void to(List<BackrestRepository> among, Restoration restoration) throws IOException {
         restore(sources(among, restoration).getFirst(), restoration);
     }
 

@@ -81,9 +81,14 @@ final class CopyServer {
             settings.add("stats_temp_directory=pg_stat_tmp");
         }
         append("postgresql.conf", List.of("data_directory=" + directory.data()));
-        configure(settings);
-        start();
-    }
+        configure(settings); start(); rollBackPrepared(); }
+
+/** No transaction manager finishes them here, and they would hold their locks for ever. */
+private void rollBackPrepared() throws IOException {
+try (var server = connect("template1", AgentSession.CATALOG_ONLY)) {
+for (var database : server.values(START, "SELECT DISTINCT database FROM pg_prepared_xacts")) {
+try (var sql = connect(database, AgentSession.CATALOG_ONLY)) {
+for (var id : sql.values(START, "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")) { sql.values(START, "ROLLBACK PREPARED " + Quoting.literal(id)); } } } } }
 
     /** @param settings each {@code name=value}; they override the backup's and earlier ones */
     void configure(List<String> settings) throws IOException {

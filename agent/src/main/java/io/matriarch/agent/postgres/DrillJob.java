@@ -34,7 +34,7 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
                                     run,
                                     server.programs(),
                                     Objects.requireNonNull(directory.socket().getParent()),
-                                    JobDirectory.PORT)
+                                    JobDirectory.PORT, false)
                             .check("--install-missing", "--parent-check");
                     for (var number = 1; number <= drill.assertions().size(); number++) {
                         run.begin("assertions");

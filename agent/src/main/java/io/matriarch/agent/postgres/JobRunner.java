@@ -110,11 +110,8 @@ final class JobRunner {
         });
         var cleaner = Thread.ofVirtual().name("job-cleanup").start(() -> {
             var failures = new ArrayList<>(ended.join());
-            failureOf(run, _ -> {
-                        run.begin("cleaning-up");
-                        run.directory().delete();
-                    })
-                    .forEach(why -> failures.add("cannot clean up: " + why));
+            var left = failureOf(run, _ -> { run.begin("cleaning-up"); run.directory().delete(); });
+left.forEach(why -> failures.add("cannot clean up: " + why));
             var result = run.ended(failures);
             LOG.info(
                     "job {} has ended with {} findings{}",
@@ -122,6 +119,7 @@ final class JobRunner {
                     result.findings().size(),
                     result.failure().map(": %s"::formatted).orElse(""));
             run.report("ended", result);
+if (!left.isEmpty()) { host.waiting().until(host.waiting().deadline(Duration.ofDays(1)), CLEANUP, () -> failureOf(run, _ -> run.directory().delete()).isEmpty()); }
         });
         started.put(id, new Started(run, worker, cleaner));
     }

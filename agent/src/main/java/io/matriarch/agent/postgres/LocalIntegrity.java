@@ -91,6 +91,7 @@ final class LocalIntegrity implements IntegrityWork {
 
     private void follow(JobOrders next, ServerSettings settings) {
         expiry.hold(next.holdsExpiry());
+next.damagedBackups().forEach(host.damage()::note);
         preparations.follow(next.prepare(), settings);
         jobs.follow(next, settings);
     }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,9 @@ record PageDamage(Home home, ServerFiles files) {
         }
     }
 
-    /** The data were replaced, or found sound, as of that time. */
+    void note(ArchiveHealth.DamagedBackup backup) { note(backup.endedAt(), "backup %s found checksum errors".formatted(backup.label())); }
+
+/** The data were replaced, or found sound, as of that time. */
     void clear(Instant asOf) throws IOException {
         files.write(cleared(), asOf.toEpochMilli() + "\n");
         Files.deleteIfExists(mark());

@@ -19,7 +19,7 @@ final class AmcheckTest {
             ERROR:  XX000: could not open relation with OID 16400
         btree index "app.public.c":
             ERROR:  40001: canceling statement due to conflict with recovery
-        """);
+        """, true);
 
         assertThat(report.damage())
                 .containsExactly(

@@ -46,8 +46,11 @@ final class DrillIT {
     }
 
     @Test
-    void passesWithTheLatestCommitAndAddsOnlyThePrimarysWalToTheRepository() throws IOException {
-        primary.execute("INSERT INTO hot VALUES (2)");
+    void passesDespiteAPreparedTransactionAndAddsOnlyThePrimarysWalToTheRepository() throws IOException {
+        primary.execute("INSERT INTO hot VALUES (2)", "CREATE FUNCTION inner_one(int) RETURNS int IMMUTABLE RETURN $1",
+"CREATE FUNCTION unqualified(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN public.inner_one($1); END'", "CREATE INDEX ON hot (unqualified(n))",
+"CREATE OR REPLACE FUNCTION unqualified(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN inner_one($1); END'",
+"BEGIN", "INSERT INTO hot VALUES (4)", "PREPARE TRANSACTION 'in doubt'");
         var before = cluster.repository();
 
         var result = cluster.drill(
@@ -55,7 +58,8 @@ final class DrillIT {
                 "SELECT sum(n) = 3 FROM hot; ",
                 "SELECT pg_tablespace_location(oid) LIKE '%.job-%' FROM pg_tablespace WHERE spcname = 'fast' -- a comment");
 
-        assertThat(result.problem()).isEmpty();
+        primary.execute("ROLLBACK PREPARED 'in doubt'", "DROP FUNCTION unqualified CASCADE");
+assertThat(result.problem()).isEmpty();
         assertThat(result.restored().orElseThrow().bytes()).isGreaterThan(1 << 20);
         assertThat(cluster.repository())
                 .containsAll(before)

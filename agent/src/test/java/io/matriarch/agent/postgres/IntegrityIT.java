@@ -55,6 +55,9 @@ final class IntegrityIT {
                             + cluster.look().backups().getLast().label());
             assertThat(cluster.primary.home().data().resolve(cluster.fileOf("hot")))
                     .hasSize(8192);
+
+new ServerFiles(Herd.account()).deleteTree(cluster.primary.home().directory().resolve("backup"));
+await(cluster, health -> health.gaps().stream().anyMatch(ArchiveHealth.Gap::open) && health.backupNeeded().isPresent());
         }
     }
 
@@ -78,8 +81,7 @@ final class IntegrityIT {
 
             cluster.primary.execute("DROP TABLE ledger", "CHECKPOINT");
             assertThat(cluster.run(new SideJob.Check()).problem()).isEmpty();
-            cluster.work.order(new JobOrders(List.of(), List.of(), List.of(), true));
-            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            cluster.work.order(new JobOrders(List.of(), List.of(), List.of(), true, List.of())); Herd.assertDone(cluster.backUp(BackupType.INCR));
             await(
                     cluster,
                     health -> health.damagedBackups().isEmpty()
@@ -87,7 +89,7 @@ final class IntegrityIT {
             assertThat(cluster.look().backups()).as("while a copy is restored").containsAll(sound);
             cluster.work.order(JobOrders.NONE);
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(cluster.look().backups()).doesNotContain(sound.getFirst()));
+                    Herd.LIMIT, () -> assertThat(cluster.look().backups()).doesNotContain(sound.getFirst()).contains(sound.getLast()));
         }
     }
 

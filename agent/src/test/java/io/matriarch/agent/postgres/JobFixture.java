@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -51,7 +52,7 @@ final class JobFixture implements AutoCloseable {
     final Herd herd = Herd.of(
             1,
             "",
-            ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
+            ClusterSettings.defaults().withParameters(new TreeMap<>(Map.of("max_prepared_transactions", "2"))).withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
             new TreeMap<>(),
             new BackupSecrets(Optional.empty(), Optional.of(new Secret("right-key"))));
     final Herd.Animal primary = herd.member(1);
@@ -97,7 +98,7 @@ final class JobFixture implements AutoCloseable {
     JobStatus until(SideJob.Work what, Predicate<JobStatus> reached) {
         var job = new SideJob(new OperationId("job-" + ++jobs), what, Instant.EPOCH);
         Eventually.asserting(LIMIT, () -> {
-            work.order(new JobOrders(List.of(job), report.prepared(), List.of(job), true));
+            work.order(new JobOrders(List.of(job), report.prepared(), List.of(job), true, List.of()));
             assertThat(report.job(job.id()).filter(reached.or(status -> status.result().isPresent()))).as("%s", report).isPresent();
         });
         return report.job(job.id()).orElseThrow();

@@ -163,7 +163,7 @@ final class Evolution {
             case StandbySetChosen e -> state.but().standbys(e.standbys()).build();
             case SwitchoverStarted e ->
                 begin(
-                        state.but()
+                        IntegrityEvolution.on(state, e).but()
                                 .rollout(rollout -> rollout.takes(e.from(), e.operation(), e.at()))
                                 .build(),
                         LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));

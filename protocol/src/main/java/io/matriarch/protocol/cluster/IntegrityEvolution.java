@@ -1,5 +1,6 @@
 package io.matriarch.protocol.cluster;
 
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.id.SystemIdentifier;
@@ -77,6 +78,8 @@ final class IntegrityEvolution {
 static ClusterState on(ClusterState state, FailoverAbandoned e) {
 var restored = state.change().orElse(null) instanceof LeadershipChange.Failover failover ? failover.restored().flatMap(Restoration::source).map(Restoration.Source::system) : Optional.<SystemIdentifier>empty();
 return restored.isEmpty() || restored.equals(state.system()) ? state : change(state, List.of(e.candidate()), known -> known.withOutdatedSystem(restored)); }
+
+static ClusterState on(ClusterState state, SwitchoverStarted e) { return change(state, List.of(e.from()), known -> known.pageDamage().isPresent() ? known.withSwitchoverAt(e.at()) : known); }
 
 static ClusterState on(ClusterState state, InstanceJoined e) {
         return change(state, List.of(e.instance()), known -> known.withOutdatedSystem(Optional.empty()));

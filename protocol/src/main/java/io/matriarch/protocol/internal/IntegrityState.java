@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param lastDrill the last that was not aborted
  * @param gaps the last ones that this instance has found
  * @param outdatedSystem of its data, if a restore has replaced that system and the instance has not rejoined since
+ * @param switchoverAt when it last began to hand over with damaged pages
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record IntegrityState(
@@ -24,10 +25,10 @@ public record IntegrityState(
         Optional<DrillRecord> lastPassedDrill,
         Optional<Finding> pageDamage,
         List<Finding> gaps,
-        Optional<SystemIdentifier> outdatedSystem) {
+        Optional<SystemIdentifier> outdatedSystem, Optional<Instant> switchoverAt) {
 
     public static final IntegrityState NONE = new IntegrityState(
-            List.of(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+            List.of(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty());
 
     /** More than an agent reports at once, so that none is recorded twice. */
     private static final int MOST_GAPS = 16;
@@ -66,7 +67,7 @@ public record IntegrityState(
     }
 
     private IntegrityState withJobs(List<RunningJob> others) {
-        return new IntegrityState(others, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem);
+        return new IntegrityState(others, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem, switchoverAt);
     }
 
     public IntegrityState drilled(DrillRecord drill) {
@@ -75,12 +76,11 @@ public record IntegrityState(
                 Optional.of(drill),
                 drill.result().passed() ? Optional.of(drill) : lastPassedDrill,
                 pageDamage,
-                gaps,
-                outdatedSystem);
+                gaps, outdatedSystem, switchoverAt);
     }
 
     public IntegrityState withPageDamage(Optional<Finding> damage) {
-        return new IntegrityState(jobs, lastDrill, lastPassedDrill, damage, gaps, outdatedSystem);
+        return new IntegrityState(jobs, lastDrill, lastPassedDrill, damage, gaps, outdatedSystem, switchoverAt);
     }
 
     public IntegrityState withGap(Finding gap) {
@@ -89,11 +89,12 @@ public record IntegrityState(
                 lastDrill,
                 lastPassedDrill,
                 pageDamage,
-                Stream.concat(gaps.stream(), Stream.of(gap)).toList(),
-                outdatedSystem);
+                Stream.concat(gaps.stream(), Stream.of(gap)).toList(), outdatedSystem, switchoverAt);
     }
 
     public IntegrityState withOutdatedSystem(Optional<SystemIdentifier> system) {
-        return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, system);
+        return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, system, switchoverAt);
     }
+
+public IntegrityState withSwitchoverAt(Instant at) { return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem, Optional.of(at)); }
 }

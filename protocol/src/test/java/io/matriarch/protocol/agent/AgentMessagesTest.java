@@ -81,7 +81,7 @@ class AgentMessagesTest {
                                 List.of(new SideJob(new OperationId("op-1"), new SideJob.Check(), Instant.EPOCH)),
                                 List.of(),
                                 List.of(),
-                                true)),
+                                true, List.of())),
                         new ToAgent.Retire(true)),
                 Arrays.stream(ToAgent.Work.values())
                         .map(work -> new ToAgent.Perform(OPERATION, new Epoch(3), work, restorationFor(work))));

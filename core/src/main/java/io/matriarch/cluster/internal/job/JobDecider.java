@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.job;
 
+import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.AgentReport;
@@ -45,13 +46,13 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                 .toList();
     }
 
-    /** The hosts for a copy, the best first: standbys without a job, among them those that are never promoted; the primary last. */
+    /** The hosts for a copy, the best first: running and undelayed standbys without a job, among them those that are never promoted; the primary last. */
     public static List<InstanceId> hosts(DecisionContext context) {
         return context.state().instances().values().stream()
                 .filter(member -> context.seen().node(member.id()).isAttached())
                 .sorted(Comparator.comparing(
                                 (InstanceState member) -> context.state().isLedBy(member.id()))
-                        .thenComparing(member -> !runsOn(context, member.id()))
+                        .thenComparing(member -> !runsOn(context, member.id()) || member.spec().role() == DeclaredRole.DELAYED)
                         .thenComparing(member -> member.integrityOrNone().jobs().size())
                         .thenComparing(member -> member.spec().mayLead()))
                 .map(InstanceState::id)
@@ -160,7 +161,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                                 .map("; %s is left out: it is stopped or unreachable"::formatted)
                                 .collect(Collectors.joining());
             case SideJob.Drill drill ->
-                "restore the %s backup of repo%d%s to a new restore point, run pg_amcheck, pg_checksums and %d assertions, and delete the copy"
+                "restore the %s usable backup of repo%d%s to a new restore point, run pg_amcheck, pg_checksums and %d assertions, and delete the copy"
                         .formatted(
                                 drill.oldest() ? "oldest" : "newest",
                                 drill.repository(),

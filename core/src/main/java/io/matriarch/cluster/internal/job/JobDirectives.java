@@ -1,5 +1,7 @@
 package io.matriarch.cluster.internal.job;
 
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.cluster.InstanceTask;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -31,14 +33,9 @@ public final class JobDirectives {
                                 && member.task()
                                         .flatMap(InstanceTask::restoration)
                                         .isPresent());
-        var prepared = state.leader()
-                .map(leader -> context.seen()
-                        .node(leader.instance())
-                        .storage()
-                        .integrityOrNone()
-                        .prepared())
-                .orElse(List.of());
-        var orders = new TreeMap<InstanceId, JobOrders>();
+        var primary = state.leader().map(leader -> context.seen().node(leader.instance()).storage().integrityOrNone()).orElse(IntegrityReport.NONE);
+var damaged = primary.archive().map(ArchiveHealth::damagedBackups).orElse(List.of());
+var orders = new TreeMap<InstanceId, JobOrders>();
         for (var id : state.instances().keySet()) {
             var own = operations.stream()
                     .filter(operation -> operation.host().equals(id))
@@ -46,9 +43,9 @@ public final class JobDirectives {
                     .toList();
             var wanted = new JobOrders(
                     own,
-                    own.isEmpty() ? List.of() : prepared,
+                    own.isEmpty() ? List.of() : primary.prepared(),
                     state.isLedBy(id) ? working : List.of(),
-                    state.isLedBy(id) && restores);
+                    state.isLedBy(id) && restores, damaged.stream().filter(backup -> backup.isOf(id) && !state.isLedBy(id)).toList());
             var reported = context.seen().node(id).storage().integrityOrNone();
             if (!wanted.equals(JobOrders.NONE)
                     || !reported.jobs().isEmpty()

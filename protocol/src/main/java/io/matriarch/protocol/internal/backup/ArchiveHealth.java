@@ -1,5 +1,7 @@
 package io.matriarch.protocol.internal.backup;
 
+import java.util.stream.Collectors;
+import io.matriarch.protocol.id.InstanceId;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
@@ -10,12 +12,12 @@ import java.util.Optional;
  *
  * @param gaps the last few on the primary's timeline history, oldest first
  * @param backupNeeded why a backup is to start now; absent while one runs, and for a while after it
- * @param damagedBackups labels of those with checksum errors after which no sound one was taken
+ * @param damagedBackups those with checksum errors after which no sound one was taken
  * @param archivedAt when PostgreSQL last archived a file, by its host's clock
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ArchiveHealth(
-        List<Gap> gaps, Optional<String> backupNeeded, List<String> damagedBackups, Optional<Instant> archivedAt) {
+        List<Gap> gaps, Optional<String> backupNeeded, List<DamagedBackup> damagedBackups, Optional<Instant> archivedAt) {
 
     public ArchiveHealth {
         gaps = List.copyOf(gaps);
@@ -50,6 +52,13 @@ public record ArchiveHealth(
         return damagedBackups.isEmpty()
                 ? Optional.empty()
                 : Optional.of("backups with checksum errors: %s; no backup expires until a sound one is taken"
-                        .formatted(String.join(", ", damagedBackups)));
+                        .formatted(damagedBackups.stream().map(DamagedBackup::label).collect(Collectors.joining(", "))));
     }
+
+/** @param source the instance whose files it has, where the backup names it */
+public record DamagedBackup(String label, Optional<String> source, Instant endedAt) {
+
+public static DamagedBackup of(SystemArchive.StoredBackup stored) { return new DamagedBackup(stored.backup().label(), stored.source(), stored.backup().endedAt()); }
+
+public boolean isOf(InstanceId instance) { return source.equals(Optional.of(instance.value())); } }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.internal.job;
 
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import java.util.List;
 
 /**
@@ -8,13 +9,14 @@ import java.util.List;
  * @param prepared the primary's answers for {@code run}
  * @param prepare for the primary: the jobs that wait for it, on whichever host
  * @param holdsExpiry for the primary: whether a backup is being restored, so that none may expire
+ * @param damagedBackups of this standby's files, in repositories that only the primary may be able to read
  */
-public record JobOrders(List<SideJob> run, List<Preparation> prepared, List<SideJob> prepare, boolean holdsExpiry) {
+public record JobOrders(List<SideJob> run, List<Preparation> prepared, List<SideJob> prepare, boolean holdsExpiry, List<ArchiveHealth.DamagedBackup> damagedBackups) {
 
-    public static final JobOrders NONE = new JobOrders(List.of(), List.of(), List.of(), false);
+    public static final JobOrders NONE = new JobOrders(List.of(), List.of(), List.of(), false, List.of());
 
     public JobOrders {
-        run = List.copyOf(run);
+        run = List.copyOf(run); damagedBackups = List.copyOf(damagedBackups);
         prepared = List.copyOf(prepared);
         prepare = List.copyOf(prepare);
     }
