@@ -8,6 +8,7 @@ PG_BIN=${PG_BIN:-/usr/lib/postgresql/15/bin} # the PostgreSQL that all systems r
 LAB_PG_PARAMETERS=${LAB_PG_PARAMETERS:-}     # Matriarch and Patroni: PostgreSQL settings, as "name=value name=value"
 LAB_DISK_GB=${LAB_DISK_GB:-}                 # Matriarch: each instance gets its own file system of this size (disk.sh)
 LAB_BACKUP_GB=${LAB_BACKUP_GB:-}             # Matriarch: enables pgBackRest, with a shared repository of this size
+LAB_BACKUP_OPTIONS=${LAB_BACKUP_OPTIONS:-}   # Matriarch: more options of that repository, as "name: value, name: value"
 LAB_SUPERUSER=${LAB_SUPERUSER:-false}        # Matriarch: whether the role "test" is a superuser
 export LAB_PREFIX LAB_NET LAB_HOSTS LAB_DIR PG_BIN
 

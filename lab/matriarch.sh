@@ -82,7 +82,7 @@ C
     else
         cat <<C
         pgbackrest_method: local
-        pgbackrest_repo: { local: { path: $D/backups, retention_full: 2 } }
+        pgbackrest_repo: { local: { path: $D/backups, retention_full: 2${LAB_BACKUP_OPTIONS:+, $LAB_BACKUP_OPTIONS} } }
         pgbackrest_init_backup: false
 C
     fi

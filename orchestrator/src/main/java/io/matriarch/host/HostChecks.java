@@ -1,9 +1,9 @@
 package io.matriarch.host;
 
-import io.matriarch.protocol.internal.BackrestVersion;
-import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.host.HostFacts.Listener;
 import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.protocol.internal.BackrestVersion;
+import io.matriarch.protocol.spec.BackupSpec;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,8 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
         if (host.spec().runsPostgres()) {
             findings.add(architecture());
             findings.addAll(loginShell());
-            findings.addAll(failedUnits()); findings.addAll(backrest());
+            findings.addAll(failedUnits());
+            findings.addAll(backrest());
         }
         findings.addAll(ports());
         findings.addAll(disks());
@@ -90,15 +91,23 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     }
 
     private List<Finding> backrest() {
- return facts().answer("version", "pgbackrest").flatMap(BackrestVersion::parse).stream().flatMap(version -> host.spec().instances().stream().flatMap(instance -> instance.settings().around().backups().stream()).map(backups -> backrest(version, backups))).distinct().toList();
-}
+        return facts().answer("version", "pgbackrest").flatMap(BackrestVersion::parse).stream()
+                .flatMap(version -> host.spec().instances().stream()
+                        .flatMap(instance -> instance.settings().around().backups().stream())
+                        .map(backups -> backrest(version, backups)))
+                .distinct()
+                .toList();
+    }
 
-private Finding backrest(BackrestVersion version, BackupSpec backups) {
- var remedy = "install a later pgBackRest on every host, for instance from apt.postgresql.org";
- return version.obstacle(backups).map(why -> error("pgbackrest", why, remedy)).or(() -> version.limitation(backups).map(what -> warning("pgbackrest", what, remedy))).orElse(ok("pgbackrest", "version " + version));
-}
+    private Finding backrest(BackrestVersion version, BackupSpec backups) {
+        var remedy = "install a later pgBackRest on every host, for instance from apt.postgresql.org";
+        return version.obstacle(backups)
+                .map(why -> error("pgbackrest", why, remedy))
+                .or(() -> version.limitation(backups).map(what -> warning("pgbackrest", what, remedy)))
+                .orElse(ok("pgbackrest", "version " + version));
+    }
 
-private List<Finding> ports() {
+    private List<Finding> ports() {
         var findings = new ArrayList<Finding>();
         for (var instance : host.spec().instances()) {
             instance.ports()

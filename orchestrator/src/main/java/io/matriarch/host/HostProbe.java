@@ -61,7 +61,8 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         if (host.runsPostgres()) {
             questions.add("java:" + layout.javaHome().orElse(""));
             questions.add("postgresql:" + layout.binDirectory().orElse(""));
-            questions.add("directory:" + layout.baseDirectory()); questions.add("pgbackrest:");
+            questions.add("directory:" + layout.baseDirectory());
+            questions.add("pgbackrest:");
             publicKey.ifPresent(key -> questions.add("key:" + key));
             Stream.of(Sidecar.values()).forEach(sidecar -> questions.add("program:" + sidecar.program));
             host.instances().forEach(instance -> ask(instance, questions));

@@ -55,7 +55,10 @@ record HostSpec(NodeAddress address, SshOptions ssh, List<Instance> instances, O
             sidecars.metrics()
                     .flatMap(MetricsSpec::postgresPort)
                     .ifPresent(port -> ports.put(port, "pg_exporter_port"));
-            ports.put(sidecars.logsPort(), "promtail_port"); sidecars.backups().flatMap(backups -> backups.options().standbyPort()).ifPresent(port -> ports.put(port, "pgbackrest_server_port"));
+            ports.put(sidecars.logsPort(), "promtail_port");
+            sidecars.backups()
+                    .flatMap(backups -> backups.options().standbyPort())
+                    .ifPresent(port -> ports.put(port, "pgbackrest_server_port"));
             sidecars.balancer().ifPresent(balancer -> {
                 ports.put(balancer.statsPort(), "haproxy_exporter_port");
                 sidecars.services().stream()

@@ -1,9 +1,9 @@
 package io.matriarch.host;
 
-import io.matriarch.protocol.internal.BackrestOptions;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.config.MatriarchConfig;
 import io.matriarch.host.HostSpec.Instance;
+import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.ssh.AgentUnit;
 import java.util.List;
@@ -48,10 +48,16 @@ record NodeLayout(
                         Optional.of(home(instance)),
                         settings.value(NamedSetting.DATA),
                         settings.value(NamedSetting.WAL),
-                        repository(settings, 1), repository(settings, 2))
+                        repository(settings, 1),
+                        repository(settings, 2))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-private static Optional<String> repository(ClusterSettings settings, int number) { return settings.around().backups().filter(backups -> !backups.isRemote(number)).map(backups -> BackrestOptions.repository(backups, number).get("path")); }
+    private static Optional<String> repository(ClusterSettings settings, int number) {
+        return settings.around()
+                .backups()
+                .filter(backups -> !backups.isRemote(number))
+                .map(backups -> BackrestOptions.repository(backups, number).get("path"));
+    }
 }

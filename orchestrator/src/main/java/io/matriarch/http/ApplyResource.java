@@ -1,6 +1,5 @@
 package io.matriarch.http;
 
-import io.matriarch.repository.internal.RepositoryCheck;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -32,6 +31,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.repository.internal.RepositoryCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,7 +44,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Converging on an inventory: read it whole or refuse it whole, plan, command each cluster. */
 final class ApplyResource {
@@ -69,7 +68,8 @@ final class ApplyResource {
     private final Journal journal;
     private final Placements placements;
     private final EtcdChoice etcd;
-    private final InstantSource clock; private final Optional<RepositoryProbes> repositories;
+    private final InstantSource clock;
+    private final Optional<RepositoryProbes> repositories;
 
     ApplyResource(HttpPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
         this.gateway = ports.gateway();
@@ -77,7 +77,8 @@ final class ApplyResource {
         this.journal = journal;
         this.placements = placements;
         this.etcd = ports.etcd();
-        this.clock = ports.clock(); this.repositories = ports.repositories().map(hosts -> new RepositoryProbes(hosts, ports.clock()));
+        this.clock = ports.clock();
+        this.repositories = ports.repositories().map(hosts -> new RepositoryProbes(hosts, ports.clock()));
     }
 
     List<Route> routes() {
@@ -96,7 +97,10 @@ final class ApplyResource {
                         inventory.clusters().values(),
                         dryRun,
                         (views, conflicts) -> drifts(inventory, after.isEmpty() ? views : List.of())
-                                .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts, conflicts))).thenCompose(draft -> after.isEmpty() ? tryRepositories(draft, inventory, views, dryRun) : CompletableFuture.completedStage(draft))
+                                .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts, conflicts)))
+                                .thenCompose(draft -> after.isEmpty()
+                                        ? tryRepositories(draft, inventory, views, dryRun)
+                                        : CompletableFuture.completedStage(draft))
                                 .thenCompose(draft -> dryRun
                                         ? CompletableFuture.completedStage(
                                                 draft.body(true, new TreeMap<>(), Optional.empty()))
@@ -185,24 +189,47 @@ final class ApplyResource {
                         unheeded,
                         drifts,
                         owners(inventory, current.values()),
-                        withoutEtcd(inventory), new TreeMap<>()); } }; }
+                        withoutEtcd(inventory),
+                        new TreeMap<>());
+            }
+        };
+    }
 
-/** Only those that the file declares: a cluster is built with the default repository also where pgBackRest is missing. */
-private CompletionStage<Draft> tryRepositories(Draft draft, Inventory declared, List<ClusterView> views, boolean dryRun) {
- if (repositories.isEmpty()) { return CompletableFuture.completedStage(draft); }
- var managed = new TreeMap<ClusterName, ClusterState>();
- views.stream().map(ClusterView::state).filter(state -> state.lifecycle() == Lifecycle.MANAGED).forEach(state -> managed.put(state.name(), state));
- var checks = new ArrayList<RepositoryCheck>();
- declared.clusters().forEach((name, cluster) -> {
-  var secretsChange = draft.passwords().getOrDefault(name, List.of()).contains(DeclaredSecrets.REPOSITORY);
-  cluster.spec().settings().around().backups().ifPresent(backups -> checks.add(new RepositoryCheck(cluster.spec(), backups, cluster.backupSecrets(), Optional.ofNullable(managed.get(name)), secretsChange)));
- });
- return repositories.get().run(declared.file(), checks, !dryRun).thenApply(verdicts -> {
-  var errors = verdicts.values().stream().flatMap(verdict -> verdict.errors().stream()).toList();
-  if (!errors.isEmpty()) { throw refused(errors); }
-  return draft.with(verdicts);
- });
-}
+    /** Only those that the file declares: a cluster is built with the default repository also where pgBackRest is missing. */
+    private CompletionStage<Draft> tryRepositories(
+            Draft draft, Inventory declared, List<ClusterView> views, boolean dryRun) {
+        if (repositories.isEmpty()) {
+            return CompletableFuture.completedStage(draft);
+        }
+        var managed = new TreeMap<ClusterName, ClusterState>();
+        views.stream()
+                .map(ClusterView::state)
+                .filter(state -> state.lifecycle() == Lifecycle.MANAGED)
+                .forEach(state -> managed.put(state.name(), state));
+        var checks = new ArrayList<RepositoryCheck>();
+        declared.clusters().forEach((name, cluster) -> {
+            var secretsChange = draft.passwords().getOrDefault(name, List.of()).contains(DeclaredSecrets.REPOSITORY);
+            cluster.spec()
+                    .settings()
+                    .around()
+                    .backups()
+                    .ifPresent(backups -> checks.add(new RepositoryCheck(
+                            cluster.spec(),
+                            backups,
+                            cluster.backupSecrets(),
+                            Optional.ofNullable(managed.get(name)),
+                            secretsChange)));
+        });
+        return repositories.get().run(declared.file(), checks, !dryRun).thenApply(verdicts -> {
+            var errors = verdicts.values().stream()
+                    .flatMap(verdict -> verdict.errors().stream())
+                    .toList();
+            if (!errors.isEmpty()) {
+                throw refused(errors);
+            }
+            return draft.with(verdicts);
+        });
+    }
 
     /** Nobody can lead without one, so a forgotten group shall not first show as a cluster that is never built. */
     private Optional<ApplyBody.Notice> withoutEtcd(Inventory inventory) {
@@ -314,16 +341,21 @@ private CompletionStage<Draft> tryRepositories(Draft draft, Inventory declared, 
             SortedMap<ClusterName, List<String>> unheeded,
             SortedMap<ClusterName, DriftReport> drifts,
             SortedMap<NodeAddress, ClusterName> owners,
-            Optional<ApplyBody.Notice> withoutEtcd, SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
+            Optional<ApplyBody.Notice> withoutEtcd,
+            SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
 
-Draft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) { return new Draft(inventory, plan, passwords, unheeded, drifts, owners, withoutEtcd, verdicts); }
+        Draft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) {
+            return new Draft(inventory, plan, passwords, unheeded, drifts, owners, withoutEtcd, verdicts);
+        }
 
-private List<ApplyBody.Notice> notices() {
- var notices = new ArrayList<>(withoutEtcd.stream().toList());
- inventory.notices().forEach(notice -> notices.add(ApplyBody.Notice.of(notice)));
- repositories.forEach((cluster, verdict) -> verdict.notices().forEach(what -> notices.add(new ApplyBody.Notice("adjusted", cluster + ".pgbackrest_repo", 0, cluster + ": " + what))));
- return notices;
-}
+        private List<ApplyBody.Notice> notices() {
+            var notices = new ArrayList<>(withoutEtcd.stream().toList());
+            inventory.notices().forEach(notice -> notices.add(ApplyBody.Notice.of(notice)));
+            repositories.forEach((cluster, verdict) -> verdict.notices()
+                    .forEach(what -> notices.add(
+                            new ApplyBody.Notice("adjusted", cluster + ".pgbackrest_repo", 0, cluster + ": " + what))));
+            return notices;
+        }
 
         ApplyBody body(boolean dryRun, SortedMap<ClusterName, AnswerBody> answers, Optional<String> continueAfter) {
             var steps = steps();
@@ -342,9 +374,16 @@ private List<ApplyBody.Notice> notices() {
         private List<ApplyBody.Step> steps() {
             var steps = new ArrayList<>(
                     plan.steps().stream().map(ApplyBody.Step::of).toList());
-            repositories.forEach((cluster, verdict) -> { if (verdict.replacesArchiveCommand()) {
- add(steps, cluster, "change-settings", "replace the present archive_command; its archive gets no more WAL (pgbackrest_enabled: false keeps it)"); } });
-passwords.forEach((cluster, owners) -> {
+            repositories.forEach((cluster, verdict) -> {
+                if (verdict.replacesArchiveCommand()) {
+                    add(
+                            steps,
+                            cluster,
+                            "change-settings",
+                            "replace the present archive_command; its archive gets no more WAL (pgbackrest_enabled: false keeps it)");
+                }
+            });
+            passwords.forEach((cluster, owners) -> {
                 if (!owners.isEmpty()) {
                     add(steps, cluster, "change-passwords", "change the password of " + String.join(", ", owners));
                 }

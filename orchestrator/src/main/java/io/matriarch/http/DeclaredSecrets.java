@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /** The secrets of an inventory: into a revision that takes effect only if the cluster accepts the command that names it. */
 final class DeclaredSecrets {
 
-/** How {@link #changed} names the owner of the secrets of backups. */
-static final String REPOSITORY = "the backup repository";
+    /** How {@link #changed} names the owner of the secrets of backups. */
+    static final String REPOSITORY = "the backup repository";
 
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredSecrets.class);
 
@@ -215,10 +215,11 @@ static final String REPOSITORY = "the backup repository";
                 SecretNames.BACKUP_CIPHER,
                 repository.flatMap(BackupSpec::cipherRevision).orElse(0));
         var last = repository.orElse(BackupSpec.LOCAL).options().secretRevisions();
-var backups = next.around().backups().map(some -> {
- var others = new TreeMap<>(some.options().secretRevisions());
- others.replaceAll((name, _) -> count.applyAsInt(SecretNames.backup(name), last.getOrDefault(name, 0)));
- return some.withRevisions(access, cipher).with(some.options().withSecretRevisions(others)); });
+        var backups = next.around().backups().map(some -> {
+            var others = new TreeMap<>(some.options().secretRevisions());
+            others.replaceAll((name, _) -> count.applyAsInt(SecretNames.backup(name), last.getOrDefault(name, 0)));
+            return some.withRevisions(access, cipher).with(some.options().withSecretRevisions(others));
+        });
         return next.withRoles(roles).withPeriphery(next.around().withBackups(backups));
     }
 
@@ -228,7 +229,8 @@ var backups = next.around().backups().map(some -> {
         declared.baselines().forEach((database, sql) -> all.put(SecretNames.baseline(database), sql));
         declared.restPassword().ifPresent(password -> all.put(SecretNames.REST_API, password));
         declared.backupSecrets().access().ifPresent(key -> all.put(SecretNames.BACKUP_ACCESS, key));
-        declared.backupSecrets().cipher().ifPresent(passphrase -> all.put(SecretNames.BACKUP_CIPHER, passphrase)); declared.backupSecrets().byName().forEach((name, secret) -> all.put(SecretNames.backup(name), secret));
+        declared.backupSecrets().cipher().ifPresent(passphrase -> all.put(SecretNames.BACKUP_CIPHER, passphrase));
+        declared.backupSecrets().byName().forEach((name, secret) -> all.put(SecretNames.backup(name), secret));
         return all;
     }
 

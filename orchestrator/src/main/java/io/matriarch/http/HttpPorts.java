@@ -1,7 +1,5 @@
 package io.matriarch.http;
 
-import java.util.Optional;
-import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.lease.EtcdChoice;
@@ -10,7 +8,9 @@ import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.journal.MemoryIdempotencyKeys;
 import io.matriarch.persistence.projection.EventFeed;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.repository.internal.RepositoryHosts;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -29,10 +29,24 @@ public record HttpPorts(
         IdempotencyKeys keys,
         AccessPorts access,
         ApiTls tls,
-        HandoverPlanner handovers, Optional<RepositoryHosts> repositories) {
+        HandoverPlanner handovers,
+        Optional<RepositoryHosts> repositories) {
 
-/** Without trying backup repositories. */
-public HttpPorts(ClusterGateway gateway, EventLog log, EventFeed feed, SecretStore secrets, EtcdChoice etcd, BooleanSupplier ready, InstantSource clock, IdempotencyKeys keys, AccessPorts access, ApiTls tls, HandoverPlanner handovers) { this(gateway, log, feed, secrets, etcd, ready, clock, keys, access, tls, handovers, Optional.empty()); }
+    /** Without trying backup repositories. */
+    public HttpPorts(
+            ClusterGateway gateway,
+            EventLog log,
+            EventFeed feed,
+            SecretStore secrets,
+            EtcdChoice etcd,
+            BooleanSupplier ready,
+            InstantSource clock,
+            IdempotencyKeys keys,
+            AccessPorts access,
+            ApiTls tls,
+            HandoverPlanner handovers) {
+        this(gateway, log, feed, secrets, etcd, ready, clock, keys, access, tls, handovers, Optional.empty());
+    }
 
     /** Without adoption and release. */
     public HttpPorts(

@@ -1,52 +1,59 @@
 package io.matriarch.http;
 
-import java.util.ArrayList;
 import io.matriarch.protocol.id.ClusterName;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import io.matriarch.repository.internal.RepositoryCheck;
+import io.matriarch.repository.internal.RepositoryHosts;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import io.matriarch.repository.internal.RepositoryCheck;
-import io.matriarch.repository.internal.RepositoryHosts;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
 /** Runs the {@link RepositoryCheck}s of one {@code apply}, within the time of a request. */
 record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
 
-private static final int AT_ONCE = 32;
+    private static final int AT_ONCE = 32;
 
-/** No probe is begun after this. */
-private static final Duration LIMIT = Duration.ofSeconds(30);
+    /** No probe is begun after this. */
+    private static final Duration LIMIT = Duration.ofSeconds(30);
 
-/** @param rank among those of its cluster: every cluster gets its first host before any gets its second */
-private record Ranked(int rank, RepositoryCheck.Probe probe) {}
+    /** @param rank among those of its cluster: every cluster gets its first host before any gets its second */
+    private record Ranked(int rank, RepositoryCheck.Probe probe) {}
 
-CompletionStage<SortedMap<ClusterName, RepositoryCheck.Verdict>> run(String file, List<RepositoryCheck> checks, boolean writes) {
- var queue = new ArrayList<Ranked>();
- for (var check : checks) {
-  var first = queue.size();
-  check.probes().forEach(probe -> queue.add(new Ranked(queue.size() - first, probe)));
- }
- queue.sort(Comparator.comparingInt(Ranked::rank));
- var until = clock.instant().plus(LIMIT);
- return Bounded.map(queue, AT_ONCE, next -> run(next.probe(), writes, until)).thenApply(results -> {
-  var byCluster = results.stream().collect(Collectors.groupingBy(result -> result.probe().host().instance().cluster()));
-  var verdicts = new TreeMap<ClusterName, RepositoryCheck.Verdict>();
-  for (var check : checks) {
-   var name = check.declared().name();
-   verdicts.put(name, check.judge(file, byCluster.getOrDefault(name, List.of())));
-  }
-  return verdicts;
- });
-}
+    CompletionStage<SortedMap<ClusterName, RepositoryCheck.Verdict>> run(
+            String file, List<RepositoryCheck> checks, boolean writes) {
+        var queue = new ArrayList<Ranked>();
+        for (var check : checks) {
+            var first = queue.size();
+            check.probes().forEach(probe -> queue.add(new Ranked(queue.size() - first, probe)));
+        }
+        queue.sort(Comparator.comparingInt(Ranked::rank));
+        var until = clock.instant().plus(LIMIT);
+        return Bounded.map(queue, AT_ONCE, next -> run(next.probe(), writes, until))
+                .thenApply(results -> {
+                    var byCluster = results.stream()
+                            .collect(Collectors.groupingBy(
+                                    result -> result.probe().host().instance().cluster()));
+                    var verdicts = new TreeMap<ClusterName, RepositoryCheck.Verdict>();
+                    for (var check : checks) {
+                        var name = check.declared().name();
+                        verdicts.put(name, check.judge(file, byCluster.getOrDefault(name, List.of())));
+                    }
+                    return verdicts;
+                });
+    }
 
-private CompletionStage<RepositoryCheck.Result> run(RepositoryCheck.Probe probe, boolean writes, Instant until) {
- CompletionStage<RepositoryHosts.Reply> reply = clock.instant().isBefore(until) ? hosts.probe(probe.host(), probe.configuration(), writes)
-  : CompletableFuture.completedStage(new RepositoryHosts.Reply.Unreachable("the other hosts took %d s; apply fewer clusters at once".formatted(LIMIT.toSeconds())));
- return reply.thenApply(answer -> new RepositoryCheck.Result(probe, answer));
-}
+    private CompletionStage<RepositoryCheck.Result> run(RepositoryCheck.Probe probe, boolean writes, Instant until) {
+        CompletionStage<RepositoryHosts.Reply> reply = clock.instant().isBefore(until)
+                ? hosts.probe(probe.host(), probe.configuration(), writes)
+                : CompletableFuture.completedStage(new RepositoryHosts.Reply.Unreachable(
+                        "the other hosts took %d s; apply fewer clusters at once".formatted(LIMIT.toSeconds())));
+        return reply.thenApply(answer -> new RepositoryCheck.Result(probe, answer));
+    }
 }

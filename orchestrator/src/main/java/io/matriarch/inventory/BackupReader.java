@@ -29,31 +29,55 @@ final class BackupReader {
         var method = host.get("pgbackrest_method")
                 .flatMap(at -> reader.text(at, "pgbackrest_method must be the name of a repository, such as local"));
         var schedule = schedule(host);
-        var wanted = enabled.orElse(method.isPresent() || repositories.isPresent() || schedule.isPresent() || BackupOptionsReader.KEYS.stream().anyMatch(key -> BackupOptionsReader.given(host, key).isPresent()));
+        var wanted = enabled.orElse(method.isPresent()
+                || repositories.isPresent()
+                || schedule.isPresent()
+                || BackupOptionsReader.KEYS.stream()
+                        .anyMatch(key -> BackupOptionsReader.given(host, key).isPresent()));
         if (!wanted) {
             return Optional.empty();
         }
         var first = host.get("pgbackrest_init_backup").flatMap(reader::bool).filter(wantsFirst -> !wantsFirst);
- return repository(host, "pgbackrest_method", method.orElse("local")).map(declared -> withSecond(host, declared))
-  .map(declared -> declared.with(new BackupOptionsReader(reader, host)::read))
-  .map(declared -> new DeclaredBackups(declared.spec().at(schedule.or(declared.spec()::schedule)).withFirst(first), declared.secrets()));
-}
+        return repository(host, "pgbackrest_method", method.orElse("local"))
+                .map(declared -> withSecond(host, declared))
+                .map(declared -> declared.with(new BackupOptionsReader(reader, host)::read))
+                .map(declared -> new DeclaredBackups(
+                        declared.spec()
+                                .at(schedule.or(declared.spec()::schedule))
+                                .withFirst(first),
+                        declared.secrets()));
+    }
 
-/** @param key the variable that has named it */
-private Optional<DeclaredBackups> repository(HostVariables host, String key, String name) {
- var options = host.get("pgbackrest_repo").flatMap(at -> reader.mapping(at, REPOSITORIES).flatMap(all -> all.get(name)).map(node -> at.field(name, node))).filter(at -> !TypedReader.isNull(at));
- if (options.isPresent()) { return RepositoryReader.read(reader, options.get()); }
- return name.equals("local") ? Optional.of(DeclaredBackups.LOCAL) : reader.refuse(host.get(key).orElseThrow(), "pgbackrest_repo does not define this repository; define it, or set pgbackrest_enabled: false");
-}
+    /** @param key the variable that has named it */
+    private Optional<DeclaredBackups> repository(HostVariables host, String key, String name) {
+        var options = host.get("pgbackrest_repo")
+                .flatMap(at -> reader.mapping(at, REPOSITORIES)
+                        .flatMap(all -> all.get(name))
+                        .map(node -> at.field(name, node)))
+                .filter(at -> !TypedReader.isNull(at));
+        if (options.isPresent()) {
+            return RepositoryReader.read(reader, options.get());
+        }
+        return name.equals("local")
+                ? Optional.of(DeclaredBackups.LOCAL)
+                : reader.refuse(
+                        host.get(key).orElseThrow(),
+                        "pgbackrest_repo does not define this repository; define it, or set pgbackrest_enabled: false");
+    }
 
-private DeclaredBackups withSecond(HostVariables host, DeclaredBackups first) {
- var key = "pgbackrest_second_method";
- var rule = key + " must be the name of a repository in another place than the first";
- return BackupOptionsReader.given(host, key).flatMap(at -> reader.text(at, rule).flatMap(name -> repository(host, key, name))
-   .flatMap(second -> second.location().equals(first.location()) ? reader.<DeclaredBackups>refuse(at, rule) : Optional.of(first.withSecond(second)))).orElse(first);
-}
+    private DeclaredBackups withSecond(HostVariables host, DeclaredBackups first) {
+        var key = "pgbackrest_second_method";
+        var rule = key + " must be the name of a repository in another place than the first";
+        return BackupOptionsReader.given(host, key)
+                .flatMap(at -> reader.text(at, rule)
+                        .flatMap(name -> repository(host, key, name))
+                        .flatMap(second -> second.location().equals(first.location())
+                                ? reader.<DeclaredBackups>refuse(at, rule)
+                                : Optional.of(first.withSecond(second))))
+                .orElse(first);
+    }
 
-/**
+    /**
      * Absent when nothing is scheduled, as in clusters that were declared before anything could be. Older versions of the distribution have
      * backups among all that a node does by the calendar.
      */

@@ -1,17 +1,17 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.agent.BackupSecrets;
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.spec.BackupOptions;
-import io.matriarch.protocol.agent.Secret;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
-import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Backups as the file declares them, with the clear text of what opens their repository. */
 record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
@@ -25,25 +25,32 @@ record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
                     Optional.of(new BackupSchedule(List.of(new BackupSchedule.Entry("00 01 * * *", BackupType.FULL))))),
             BackupSecrets.NONE);
 
-DeclaredBackups with(UnaryOperator<BackupOptions> change) { return new DeclaredBackups(spec.with(change.apply(spec.options())), secrets); }
+    DeclaredBackups with(UnaryOperator<BackupOptions> change) {
+        return new DeclaredBackups(spec.with(change.apply(spec.options())), secrets);
+    }
 
-/** With more secret options of repository 1 or 2. */
-DeclaredBackups withSecrets(int repository, SortedMap<String, Secret> options) {
- var all = new TreeMap<>(secrets.byName());
- options.forEach((name, secret) -> all.put(BackrestOptions.prefix(repository) + name, secret));
- var revisions = new TreeMap<String, Integer>();
- all.keySet().forEach(name -> revisions.put(name, 1));
- return new DeclaredBackups(spec.with(spec.options().withSecretRevisions(revisions)), new BackupSecrets(secrets.access(), secrets.cipher(), Optional.of(all)));
-}
+    /** With more secret options of repository 1 or 2. */
+    DeclaredBackups withSecrets(int repository, SortedMap<String, Secret> options) {
+        var all = new TreeMap<>(secrets.byName());
+        options.forEach((name, secret) -> all.put(BackrestOptions.prefix(repository) + name, secret));
+        var revisions = new TreeMap<String, Integer>();
+        all.keySet().forEach(name -> revisions.put(name, 1));
+        return new DeclaredBackups(
+                spec.with(spec.options().withSecretRevisions(revisions)),
+                new BackupSecrets(secrets.access(), secrets.cipher(), Optional.of(all)));
+    }
 
-/** With the repository of {@code other} as repository 2. */
-DeclaredBackups withSecond(DeclaredBackups other) { return with(options -> options.withSecond(BackrestOptions.repository(other.spec, 1))).withSecrets(2, BackrestOptions.secrets(other.secrets, 1)); }
+    /** With the repository of {@code other} as repository 2. */
+    DeclaredBackups withSecond(DeclaredBackups other) {
+        return with(options -> options.withSecond(BackrestOptions.repository(other.spec, 1)))
+                .withSecrets(2, BackrestOptions.secrets(other.secrets, 1));
+    }
 
-/** The options that say where repository 1 is. */
-SortedMap<String, String> location() {
- var options = BackrestOptions.repository(spec, 1);
- options.keySet().removeIf(name -> !name.matches("path|.*-(account|bucket|container|endpoint|host|port)"));
- options.computeIfPresent("path", (_, path) -> path.replaceFirst("/$", ""));
- return options;
-}
+    /** The options that say where repository 1 is. */
+    SortedMap<String, String> location() {
+        var options = BackrestOptions.repository(spec, 1);
+        options.keySet().removeIf(name -> !name.matches("path|.*-(account|bucket|container|endpoint|host|port)"));
+        options.computeIfPresent("path", (_, path) -> path.replaceFirst("/$", ""));
+        return options;
+    }
 }

@@ -1,7 +1,5 @@
 package io.matriarch.inventory;
 
-import io.matriarch.protocol.spec.BackupOptions;
-import io.matriarch.protocol.spec.BackupSpec;
 import static io.matriarch.inventory.InventoryKey.Scope.CLUSTER;
 import static io.matriarch.inventory.InventoryKey.Scope.CLUSTER_OR_HOST;
 import static io.matriarch.inventory.InventoryKey.Scope.HOST;
@@ -11,6 +9,8 @@ import io.matriarch.inventory.InventoryKey.Parser;
 import io.matriarch.inventory.InventoryKey.Scalar;
 import io.matriarch.inventory.InventoryKey.Scope;
 import io.matriarch.protocol.spec.AccessSpec;
+import io.matriarch.protocol.spec.BackupOptions;
+import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DnsSpec;
@@ -150,7 +150,8 @@ final class InventoryKeys {
         declareServers();
         declareContents();
         declareServices();
-        declareMonitoringAndBackups(); declareBackupOptions();
+        declareMonitoringAndBackups();
+        declareBackupOptions();
         NamedSetting.all().stream().filter(NamedSetting::isInventoryKey).forEach(setting -> declare(named(setting)));
     }
 
@@ -317,19 +318,47 @@ final class InventoryKeys {
     }
 
     private static void declareBackupOptions() {
- declare(key("pg_archive_timeout", CLUSTER, "5min", "Time within which a commit is in the backup repository; 0 for no limit.").shownAs(settings -> backups(settings).archiveTimeout().toSeconds() + "s"));
- declare(key("pg_drill_schedule", CLUSTER, "", "When to run a restore drill: five crontab fields, in UTC.").shownAs(settings -> backups(settings).drills().schedule()));
- declare(key("pg_drill_assertions", CLUSTER, "", "Up to 32 queries, each `{ database, sql }`, that must return true in a drill."));
- declare(key("pgbackrest_second_method", CLUSTER, "", "Name of a second repository, which also gets all WAL and every backup."));
- declare(key("pgbackrest_process_max", CLUSTER, "", "Processes for a backup, a restore or archiving; by default from the host's cores.").shownAs(settings -> backups(settings).options().processes()));
- declare(key("pgbackrest_backup_standby", CLUSTER, false, "Copy the files of a backup from a standby.").shownAs(settings -> backups(settings).options().standbyPort().isPresent()));
- declare(key("pgbackrest_server_port", CLUSTER, BackupOptions.DEFAULT_SERVER_PORT, "Port on which the primary reads a standby's files.").shownAs(settings -> backups(settings).options().standbyPort().orElse(BackupOptions.DEFAULT_SERVER_PORT)));
- declare(key("pgbackrest_options", CLUSTER, "", "Further options of pgBackRest, such as `compress_type`."));
-}
+        declare(key(
+                        "pg_archive_timeout",
+                        CLUSTER,
+                        "5min",
+                        "Time within which a commit is in the backup repository; 0 for no limit.")
+                .shownAs(settings -> backups(settings).archiveTimeout().toSeconds() + "s"));
+        declare(key("pg_drill_schedule", CLUSTER, "", "When to run a restore drill: five crontab fields, in UTC.")
+                .shownAs(settings -> backups(settings).drills().schedule()));
+        declare(key(
+                "pg_drill_assertions",
+                CLUSTER,
+                "",
+                "Up to 32 queries, each `{ database, sql }`, that must return true in a drill."));
+        declare(key(
+                "pgbackrest_second_method",
+                CLUSTER,
+                "",
+                "Name of a second repository, which also gets all WAL and every backup."));
+        declare(key(
+                        "pgbackrest_process_max",
+                        CLUSTER,
+                        "",
+                        "Processes for a backup, a restore or archiving; by default from the host's cores.")
+                .shownAs(settings -> backups(settings).options().processes()));
+        declare(key("pgbackrest_backup_standby", CLUSTER, false, "Copy the files of a backup from a standby.")
+                .shownAs(settings -> backups(settings).options().standbyPort().isPresent()));
+        declare(key(
+                        "pgbackrest_server_port",
+                        CLUSTER,
+                        BackupOptions.DEFAULT_SERVER_PORT,
+                        "Port on which the primary reads a standby's files.")
+                .shownAs(settings ->
+                        backups(settings).options().standbyPort().orElse(BackupOptions.DEFAULT_SERVER_PORT)));
+        declare(key("pgbackrest_options", CLUSTER, "", "Further options of pgBackRest, such as `compress_type`."));
+    }
 
-private static BackupSpec backups(ClusterSettings settings) { return settings.around().backups().orElse(BackupSpec.LOCAL); }
+    private static BackupSpec backups(ClusterSettings settings) {
+        return settings.around().backups().orElse(BackupSpec.LOCAL);
+    }
 
-private static void declareMonitoringAndBackups() {
+    private static void declareMonitoringAndBackups() {
         declare(key("pg_exporter_enabled", CLUSTER, true, "Run the PostgreSQL exporter."));
         declare(key("pg_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POSTGRES_PORT, "Port of the PostgreSQL exporter.")
                 .shownAs(settings -> settings.around().metrics().flatMap(MetricsSpec::postgresPort)));

@@ -39,7 +39,10 @@ final class OpenPorts {
         around.metrics()
                 .flatMap(MetricsSpec::postgresPort)
                 .ifPresent(port -> ports.add(port, Owner.of("pg_exporter_port")));
-        ports.add(around.logsPort(), Owner.of("promtail_port")); around.backups().flatMap(backups -> backups.options().standbyPort()).ifPresent(port -> ports.add(port, Owner.of("pgbackrest_server_port")));
+        ports.add(around.logsPort(), Owner.of("promtail_port"));
+        around.backups()
+                .flatMap(backups -> backups.options().standbyPort())
+                .ifPresent(port -> ports.add(port, Owner.of("pgbackrest_server_port")));
         around.balancer().ifPresent(balancer -> {
             ports.add(balancer.statsPort(), Owner.of("haproxy_exporter_port"));
             around.services().stream()

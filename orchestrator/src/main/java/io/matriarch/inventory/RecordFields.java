@@ -1,11 +1,11 @@
 package io.matriarch.inventory;
 
-import java.util.LinkedHashMap;
-import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.InventoryNotice.Kind;
+import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.yaml.YamlNode.Mapping;
 import io.matriarch.text.NearMiss;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -54,14 +54,20 @@ final class RecordFields {
     }
 
     /** Opens options of pgBackRest, whose names may have its hyphens in place of underscores. */
-static Optional<RecordFields> ofOptions(TypedReader reader, Value value, String list, List<String> actedOn) {
- if (!(value.node() instanceof Mapping mapping)) { return reader.refuse(value, "each item of %s must be a mapping".formatted(list)); }
- var entries = new LinkedHashMap<String, YamlNode>();
- mapping.entries().forEach((name, node) -> { if (entries.put(name.replace('-', '_'), node) != null) { reader.refuse(value, "an option is given twice, with hyphens and with underscores"); } });
- return Optional.of(open(reader, value, new Mapping(entries, mapping.line()), list, actedOn, List.of()));
-}
+    static Optional<RecordFields> ofOptions(TypedReader reader, Value value, String list, List<String> actedOn) {
+        if (!(value.node() instanceof Mapping mapping)) {
+            return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
+        }
+        var entries = new LinkedHashMap<String, YamlNode>();
+        mapping.entries().forEach((name, node) -> {
+            if (entries.put(name.replace('-', '_'), node) != null) {
+                reader.refuse(value, "an option is given twice, with hyphens and with underscores");
+            }
+        });
+        return Optional.of(open(reader, value, new Mapping(entries, mapping.line()), list, actedOn, List.of()));
+    }
 
-private static RecordFields open(
+    private static RecordFields open(
             TypedReader reader, Value value, Mapping mapping, String list, List<String> actedOn, List<String> later) {
         mapping.entries().forEach((field, node) -> {
             var key = list + "[]." + field;

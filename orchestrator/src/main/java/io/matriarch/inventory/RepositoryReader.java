@@ -1,7 +1,5 @@
 package io.matriarch.inventory;
 
-import java.util.function.Predicate;
-import java.util.TreeMap;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -10,7 +8,9 @@ import io.matriarch.protocol.spec.S3Spec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,11 +21,28 @@ final class RepositoryReader {
             List.of("s3_endpoint", "s3_region", "s3_bucket", "s3_key", "s3_key_secret");
 
     /** What an {@link S3Spec} holds beside those, or implies. */
-private static final List<String> ALSO_OF_BUCKET = List.of("s3_key_type", "s3_uri_style", "storage_port", "storage_ca_file", "storage_verify_tls");
+    private static final List<String> ALSO_OF_BUCKET =
+            List.of("s3_key_type", "s3_uri_style", "storage_port", "storage_ca_file", "storage_verify_tls");
 
-private static final List<String> KNOWN = Stream.of(List.of("type", "path", "block", "bundle", "bundle_limit", "bundle_size", "cipher_type", "cipher_pass", "retention_full_type", "retention_full"), PassedOptions.OF_REPOSITORY, PassedOptions.SECRET, PassedOptions.REFUSED_OF_REPOSITORY).flatMap(List::stream).toList();
+    private static final List<String> KNOWN = Stream.of(
+                    List.of(
+                            "type",
+                            "path",
+                            "block",
+                            "bundle",
+                            "bundle_limit",
+                            "bundle_size",
+                            "cipher_type",
+                            "cipher_pass",
+                            "retention_full_type",
+                            "retention_full"),
+                    PassedOptions.OF_REPOSITORY,
+                    PassedOptions.SECRET,
+                    PassedOptions.REFUSED_OF_REPOSITORY)
+            .flatMap(List::stream)
+            .toList();
 
-private static final Pattern SIZE = Pattern.compile("(\\d{1,15})([kmgt]?)(?:i?b)?");
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,15})([kmgt]?)(?:i?b)?");
 
     /** Each 1024 of the one before. */
     private static final List<String> UNITS = List.of("", "k", "m", "g", "t");
@@ -48,50 +65,92 @@ private static final Pattern SIZE = Pattern.compile("(\\d{1,15})([kmgt]?)(?:i?b)
     }
 
     private Optional<DeclaredBackups> read() {
- PassedOptions.REFUSED_OF_REPOSITORY.forEach(name -> options.get(name).ifPresent(at -> reader.refuse(at, name + " is not supported: Matriarch manages how a repository is reached")));
- var type = word("type", "posix (a directory on each host), cifs, s3, azure, gcs or sftp", "posix|cifs|s3|azure|gcs|sftp").orElse("posix");
- var required = required(type);
- var missing = required.stream().filter(option -> options.given(option).isEmpty()).toList();
- if (!missing.isEmpty()) { return reader.refuse(options.value(), "a repository of type %s requires %s".formatted(type, String.join(", ", missing))); }
- var declared = required.equals(OF_BUCKET) ? bucket().map(bucket -> repository(Optional.of(bucket), secret("s3_key_secret"))) : Optional.of(repository(Optional.empty(), Optional.empty()));
- return declared.map(some -> withPassedOptions(some, type));
-}
+        PassedOptions.REFUSED_OF_REPOSITORY.forEach(name -> options.get(name)
+                .ifPresent(at ->
+                        reader.refuse(at, name + " is not supported: Matriarch manages how a repository is reached")));
+        var type = word(
+                        "type",
+                        "posix (a directory on each host), cifs, s3, azure, gcs or sftp",
+                        "posix|cifs|s3|azure|gcs|sftp")
+                .orElse("posix");
+        var required = required(type);
+        var missing = required.stream()
+                .filter(option -> options.given(option).isEmpty())
+                .toList();
+        if (!missing.isEmpty()) {
+            return reader.refuse(
+                    options.value(), "a repository of type %s requires %s".formatted(type, String.join(", ", missing)));
+        }
+        var declared = required.equals(OF_BUCKET)
+                ? bucket().map(bucket -> repository(Optional.of(bucket), secret("s3_key_secret")))
+                : Optional.of(repository(Optional.empty(), Optional.empty()));
+        return declared.map(some -> withPassedOptions(some, type));
+    }
 
-private List<String> required(String type) {
- return switch (type) {
-  case "s3" -> needsKey("s3_key_type", "shared|auto|web-id") ? OF_BUCKET : List.of("s3_endpoint", "s3_region", "s3_bucket");
-  case "azure" -> needsKey("azure_key_type", "shared|sas|auto") ? List.of("azure_account", "azure_container", "azure_key") : List.of("azure_account", "azure_container");
-  case "gcs" -> needsKey("gcs_key_type", "service|token|auto") ? List.of("gcs_bucket", "gcs_key") : List.of("gcs_bucket");
-  case "sftp" -> List.of("sftp_host", "sftp_host_user", "sftp_private_key_file", "path");
-  case "cifs" -> List.of("path");
-  default -> List.of();
- };
-}
+    private List<String> required(String type) {
+        return switch (type) {
+            case "s3" ->
+                needsKey("s3_key_type", "shared|auto|web-id")
+                        ? OF_BUCKET
+                        : List.of("s3_endpoint", "s3_region", "s3_bucket");
+            case "azure" ->
+                needsKey("azure_key_type", "shared|sas|auto")
+                        ? List.of("azure_account", "azure_container", "azure_key")
+                        : List.of("azure_account", "azure_container");
+            case "gcs" ->
+                needsKey("gcs_key_type", "service|token|auto")
+                        ? List.of("gcs_bucket", "gcs_key")
+                        : List.of("gcs_bucket");
+            case "sftp" -> List.of("sftp_host", "sftp_host_user", "sftp_private_key_file", "path");
+            case "cifs" -> List.of("path");
+            default -> List.of();
+        };
+    }
 
-private boolean needsKey(String option, String choices) { return word(option, "one of " + choices.replace("|", ", "), choices).filter(List.of("auto", "web-id")::contains).isEmpty(); }
+    private boolean needsKey(String option, String choices) {
+        return word(option, "one of " + choices.replace("|", ", "), choices)
+                .filter(List.of("auto", "web-id")::contains)
+                .isEmpty();
+    }
 
-private DeclaredBackups withPassedOptions(DeclaredBackups declared, String type) {
- var hasBucket = declared.spec().s3().isPresent();
- Predicate<String> isPassed = name -> isOfType(name, type) && !(hasBucket && (OF_BUCKET.contains(name) || ALSO_OF_BUCKET.contains(name)));
- var passed = new PassedOptions(reader, options);
- var plain = passed.read(PassedOptions.OF_REPOSITORY.stream().filter(isPassed).toList());
- if (!hasBucket && !type.equals("posix")) { plain.put("type", type); }
- if (type.equals("sftp")) { plain.putIfAbsent("sftp-host-key-hash-type", "sha256"); }
- if (options.flag("block", false) && declared.spec().bundles().isPresent()) { plain.put("block", "y"); }
- else if (options.flag("block", false)) { reader.findings().adjusted(options.get("block").orElseThrow(), "block is ignored: it requires bundle"); }
- var secrets = new TreeMap<String, Secret>();
- passed.read(PassedOptions.SECRET.stream().filter(isPassed).toList()).forEach((name, value) -> secrets.put(name, new Secret(value)));
- return declared.with(more -> more.withRepository(plain)).withSecrets(1, secrets);
-}
+    private DeclaredBackups withPassedOptions(DeclaredBackups declared, String type) {
+        var hasBucket = declared.spec().s3().isPresent();
+        Predicate<String> isPassed = name ->
+                isOfType(name, type) && !(hasBucket && (OF_BUCKET.contains(name) || ALSO_OF_BUCKET.contains(name)));
+        var passed = new PassedOptions(reader, options);
+        var plain = passed.read(
+                PassedOptions.OF_REPOSITORY.stream().filter(isPassed).toList());
+        if (!hasBucket && !type.equals("posix")) {
+            plain.put("type", type);
+        }
+        if (type.equals("sftp")) {
+            plain.putIfAbsent("sftp-host-key-hash-type", "sha256");
+        }
+        if (options.flag("block", false) && declared.spec().bundles().isPresent()) {
+            plain.put("block", "y");
+        } else if (options.flag("block", false)) {
+            reader.findings().adjusted(options.get("block").orElseThrow(), "block is ignored: it requires bundle");
+        }
+        var secrets = new TreeMap<String, Secret>();
+        passed.read(PassedOptions.SECRET.stream().filter(isPassed).toList())
+                .forEach((name, value) -> secrets.put(name, new Secret(value)));
+        return declared.with(more -> more.withRepository(plain)).withSecrets(1, secrets);
+    }
 
-/** pgBackRest ignores the options of another type. */
-private static boolean isOfType(String option, String type) {
- var group = option.replaceFirst("_.*", "");
- return switch (group) { case "s3", "azure", "gcs", "sftp" -> group.equals(type); case "storage" -> List.of("s3", "azure", "gcs").contains(type); default -> true; };
-}
+    /** pgBackRest ignores the options of another type. */
+    private static boolean isOfType(String option, String type) {
+        var group = option.replaceFirst("_.*", "");
+        return switch (group) {
+            case "s3", "azure", "gcs", "sftp" -> group.equals(type);
+            case "storage" -> List.of("s3", "azure", "gcs").contains(type);
+            default -> true;
+        };
+    }
 
-private DeclaredBackups repository(@SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<S3Spec> bucket, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Secret> access) {
-var cipher = cipher();
+    private DeclaredBackups repository(
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<S3Spec> bucket,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Secret> access) {
+        var cipher = cipher();
         var spec = new BackupSpec(
                 word("path", "a directory, such as /pg/backup", "(/[A-Za-z0-9._@+-]{1,255}){1,32}/?"),
                 options.get("retention_full")

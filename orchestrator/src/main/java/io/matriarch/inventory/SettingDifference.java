@@ -1,14 +1,13 @@
 package io.matriarch.inventory;
 
-import io.matriarch.protocol.internal.BackrestOptions;
-import io.matriarch.protocol.spec.BackupOptions;
-import io.matriarch.protocol.spec.DrillSpec;
-import java.util.SortedMap;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
+import io.matriarch.protocol.spec.DrillSpec;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -16,6 +15,7 @@ import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -69,7 +69,7 @@ public record SettingDifference(String field, String present, String declared) {
         databases(present, declared, differences);
         services(present.around(), declared.around(), differences);
         backups(present.around().backups(), declared.around().backups(), differences);
-if (!present.inside().privileges().equals(declared.inside().privileges())) {
+        if (!present.inside().privileges().equals(declared.inside().privileges())) {
             differences.add(new SettingDifference("pg_default_privileges", "declared", "declared"));
         }
         if (!present.inside().access().equals(declared.inside().access())) {
@@ -132,33 +132,49 @@ if (!present.inside().privileges().equals(declared.inside().privileges())) {
     }
 
     private static void backups(Optional<BackupSpec> a, Optional<BackupSpec> b, List<SettingDifference> into) {
- Function<BackupSpec, BackupSpec> first = backups -> backups.withRevisions(0, 0).with(BackupOptions.NONE.withRepository(repository(backups, 1)));
- compare("pgbackrest_repo", a.map(first), b.map(first), SettingDifference::shown, into);
- Function<BackupSpec, Optional<SortedMap<String, String>>> second = backups -> Optional.of(repository(backups, 2)).filter(options -> !options.isEmpty());
- compare("pgbackrest_second_method", a.flatMap(second), b.flatMap(second), SettingDifference::place, into);
- Function<BackupSpec, Optional<List<DrillSpec.Assertion>>> assertions = backups -> Optional.of(backups.drills().assertions()).filter(all -> !all.isEmpty());
- compare("pg_drill_assertions", a.flatMap(assertions), b.flatMap(assertions), _ -> "declared", into);
- for (var name : PassedOptions.GLOBAL) {
-  Function<BackupSpec, Optional<String>> option = backups -> Optional.ofNullable(backups.options().global().get(name.replace('_', '-')));
-  compare("pgbackrest_options." + name, a.flatMap(option), b.flatMap(option), value -> value.replace("\n", ", "), into);
- }
-}
+        Function<BackupSpec, BackupSpec> first =
+                backups -> backups.withRevisions(0, 0).with(BackupOptions.NONE.withRepository(repository(backups, 1)));
+        compare("pgbackrest_repo", a.map(first), b.map(first), SettingDifference::shown, into);
+        Function<BackupSpec, Optional<SortedMap<String, String>>> second =
+                backups -> Optional.of(repository(backups, 2)).filter(options -> !options.isEmpty());
+        compare("pgbackrest_second_method", a.flatMap(second), b.flatMap(second), SettingDifference::place, into);
+        Function<BackupSpec, Optional<List<DrillSpec.Assertion>>> assertions =
+                backups -> Optional.of(backups.drills().assertions()).filter(all -> !all.isEmpty());
+        compare("pg_drill_assertions", a.flatMap(assertions), b.flatMap(assertions), _ -> "declared", into);
+        for (var name : PassedOptions.GLOBAL) {
+            Function<BackupSpec, Optional<String>> option =
+                    backups -> Optional.ofNullable(backups.options().global().get(name.replace('_', '-')));
+            compare(
+                    "pgbackrest_options." + name,
+                    a.flatMap(option),
+                    b.flatMap(option),
+                    value -> value.replace("\n", ", "),
+                    into);
+        }
+    }
 
-/** Its options, and the names of its secrets. */
-private static SortedMap<String, String> repository(BackupSpec backups, int number) {
- var options = BackrestOptions.repository(backups, number);
- backups.options().secretRevisions().keySet().stream().filter(name -> name.startsWith(BackrestOptions.prefix(number))).forEach(name -> options.put(name, ""));
- return options;
-}
+    /** Its options, and the names of its secrets. */
+    private static SortedMap<String, String> repository(BackupSpec backups, int number) {
+        var options = BackrestOptions.repository(backups, number);
+        backups.options().secretRevisions().keySet().stream()
+                .filter(name -> name.startsWith(BackrestOptions.prefix(number)))
+                .forEach(name -> options.put(name, ""));
+        return options;
+    }
 
-private static String place(SortedMap<String, String> options) {
- return Stream.of("s3-bucket", "azure-container", "gcs-bucket", "sftp-host").filter(options::containsKey).map(name -> options.get("type") + "://" + options.get(name)).collect(Collectors.joining()) + options.getOrDefault("path", "local");
-}
+    private static String place(SortedMap<String, String> options) {
+        return Stream.of("s3-bucket", "azure-container", "gcs-bucket", "sftp-host")
+                        .filter(options::containsKey)
+                        .map(name -> options.get("type") + "://" + options.get(name))
+                        .collect(Collectors.joining())
+                + options.getOrDefault("path", "local");
+    }
 
-private static String shown(BackupSpec backups) {
+    private static String shown(BackupSpec backups) {
         return "%s%s, %d %s%s"
                 .formatted(
-                        place(BackrestOptions.repository(backups, 1)), backups.cipherRevision().isPresent() ? ", encrypted" : "",
+                        place(BackrestOptions.repository(backups, 1)),
+                        backups.cipherRevision().isPresent() ? ", encrypted" : "",
                         backups.retainedFull(),
                         backups.retainedByDays() ? "days" : "full",
                         backups.schedule().stream()

@@ -159,7 +159,8 @@ public final class Orchestrator implements AutoCloseable {
                                         hosts,
                                         leaders::caller,
                                         settings.installation().etcd(),
-                                        blocking), Optional.of(connector.repositoryHosts()))),
+                                        blocking),
+                                Optional.of(connector.repositoryHosts()))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));

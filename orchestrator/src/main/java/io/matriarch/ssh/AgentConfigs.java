@@ -1,6 +1,5 @@
 package io.matriarch.ssh;
 
-import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
@@ -11,6 +10,7 @@ import io.matriarch.protocol.agent.PatroniApi;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
@@ -121,14 +121,22 @@ final class AgentConfigs {
                 .backups()
                 .map(backups -> new BackupSecrets(
                         backups.s3().flatMap(_ -> revision.get(SecretNames.BACKUP_ACCESS)),
-                        backups.cipherRevision().flatMap(_ -> revision.get(SecretNames.BACKUP_CIPHER)), Optional.of(namedSecrets(profile, backups.options(), revision))))
+                        backups.cipherRevision().flatMap(_ -> revision.get(SecretNames.BACKUP_CIPHER)),
+                        Optional.of(namedSecrets(profile, backups.options(), revision))))
                 .filter(some -> !some.equals(BackupSecrets.NONE));
     }
 
-private SortedMap<String, Secret> namedSecrets(NodeProfile profile, BackupOptions options, SecretRevisions.View revision) {
- var named = new TreeMap<String, Secret>();
- options.secretRevisions().keySet().forEach(name -> revision.get(SecretNames.backup(name)).ifPresent(secret -> named.put(name, secret)));
- if (options.standbyPort().isPresent()) { named.put(BackupSecrets.SERVER_KEY, secrets.getOrCreate(profile.instance().cluster(), SecretNames.backup(BackupSecrets.SERVER_KEY))); }
- return named;
-}
+    private SortedMap<String, Secret> namedSecrets(
+            NodeProfile profile, BackupOptions options, SecretRevisions.View revision) {
+        var named = new TreeMap<String, Secret>();
+        options.secretRevisions()
+                .keySet()
+                .forEach(name -> revision.get(SecretNames.backup(name)).ifPresent(secret -> named.put(name, secret)));
+        if (options.standbyPort().isPresent()) {
+            named.put(
+                    BackupSecrets.SERVER_KEY,
+                    secrets.getOrCreate(profile.instance().cluster(), SecretNames.backup(BackupSecrets.SERVER_KEY)));
+        }
+        return named;
+    }
 }

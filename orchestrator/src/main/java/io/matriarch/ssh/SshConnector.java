@@ -1,6 +1,5 @@
 package io.matriarch.ssh;
 
-import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.failover.Timings;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
@@ -8,6 +7,7 @@ import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.TcpProbe;
@@ -143,8 +143,10 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         return routes.connect(profile);
     }
 
-/** For trying backup repositories from the hosts. */
-public RepositoryHosts repositoryHosts() { return new SshRepositoryHosts(this, installation); }
+    /** For trying backup repositories from the hosts. */
+    public RepositoryHosts repositoryHosts() {
+        return new SshRepositoryHosts(this, installation);
+    }
 
     Attachment attachment(SshSession session, NodeProfile profile, Consumer<String> progress) {
         var host = new AgentHost(session, settings, installation, build, profile.instance(), progress);

@@ -1,31 +1,42 @@
 package io.matriarch.ssh;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.repository.internal.RepositoryHosts;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import io.matriarch.node.NodeProfile;
-import io.matriarch.repository.internal.RepositoryHosts;
-import io.matriarch.protocol.agent.Secret;
-import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /** Runs repository.sh with a connection and a thread for each call. */
 record SshRepositoryHosts(SshConnector connector, AgentInstallation installation) implements RepositoryHosts {
 
-private static final String SCRIPT = RemoteScript.read("repository.sh");
-private static final Duration TIMEOUT = Duration.ofSeconds(35);
+    private static final String SCRIPT = RemoteScript.read("repository.sh");
+    private static final Duration TIMEOUT = Duration.ofSeconds(35);
 
-@Override public CompletionStage<RepositoryHosts.Reply> probe(NodeProfile host, Secret configuration, boolean writes) {
- return CompletableFuture.supplyAsync(() -> run(host, configuration, writes), Thread::startVirtualThread);
-}
+    @Override
+    public CompletionStage<RepositoryHosts.Reply> probe(NodeProfile host, Secret configuration, boolean writes) {
+        return CompletableFuture.supplyAsync(() -> run(host, configuration, writes), Thread::startVirtualThread);
+    }
 
-private RepositoryHosts.Reply run(NodeProfile host, Secret configuration, boolean writes) {
- var arguments = List.of(AgentHost.home(installation, host.instance()), host.instance().cluster().value(), writes ? "write" : "read");
- try (var session = connector.connect(host)) {
-  return reply(session.feed(SCRIPT, arguments, configuration.value().getBytes(StandardCharsets.UTF_8), TIMEOUT));
- } catch (SshFailure failure) { return new RepositoryHosts.Reply.Unreachable(failure.why()); }
-}
+    private RepositoryHosts.Reply run(NodeProfile host, Secret configuration, boolean writes) {
+        var arguments = List.of(
+                AgentHost.home(installation, host.instance()),
+                host.instance().cluster().value(),
+                writes ? "write" : "read");
+        try (var session = connector.connect(host)) {
+            return reply(
+                    session.feed(SCRIPT, arguments, configuration.value().getBytes(StandardCharsets.UTF_8), TIMEOUT));
+        } catch (SshFailure failure) {
+            return new RepositoryHosts.Reply.Unreachable(failure.why());
+        }
+    }
 
-static RepositoryHosts.Reply reply(Answer answer) {
- return answer.succeeded() ? new RepositoryHosts.Reply.Tried(answer.value("version"), answer.value("error"), answer.value("info"), answer.says("archives")) : new RepositoryHosts.Reply.Unreachable(answer.complaint());
-}
+    static RepositoryHosts.Reply reply(Answer answer) {
+        return answer.succeeded()
+                ? new RepositoryHosts.Reply.Tried(
+                        answer.value("version"), answer.value("error"), answer.value("info"), answer.says("archives"))
+                : new RepositoryHosts.Reply.Unreachable(answer.complaint());
+    }
 }

@@ -209,9 +209,12 @@ final class SshSession implements AutoCloseable {
     }
 
     /** Runs a small script that reads {@code input}, which no other user can see. */
-    Answer feed(String script, List<String> arguments, byte[] input) throws SshFailure { return feed(script, arguments, input, settings.callPatience()); }
+    Answer feed(String script, List<String> arguments, byte[] input) throws SshFailure {
+        return feed(script, arguments, input, settings.callPatience());
+    }
 
-Answer feed(String script, List<String> arguments, byte[] input, Duration timeout) throws SshFailure { var command = command(Stream.concat(Stream.of("sh", "-c", script, "sh"), arguments.stream())
+    Answer feed(String script, List<String> arguments, byte[] input, Duration timeout) throws SshFailure {
+        var command = command(Stream.concat(Stream.of("sh", "-c", script, "sh"), arguments.stream())
                 .toList());
         return execute(command, input, timeout);
     }

@@ -3,6 +3,7 @@
 # Answers are lines "key value".
 set -u
 umask 077
+export LC_ALL=C
 home=$1 stanza=$2 mode=$3
 scratch=$(mktemp -d) || exit
 trap 'rm -rf "$scratch"' EXIT
@@ -11,10 +12,11 @@ cd "$scratch" && cat >config || exit
 
 backrest() {
     timeout 15 pgbackrest --config="$scratch/config" --io-timeout=3 --log-level-console=off --log-level-stderr=error \
-        --log-level-file=off --no-log-timestamp "$@" 2>errors
+        --log-level-file=off --no-log-timestamp "$@" >output 2>errors
 }
+# Later versions print an error in the options to stdout.
 fail() { # EXIT_CODE
-    if [ "$1" -eq 124 ]; then echo "error no answer within 15 s"; else echo "error $(head -n 3 errors | tr '\n' ' ')"; fi
+    if [ "$1" -eq 124 ]; then echo "error no answer within 15 s"; else printf 'error %s\n' "$(cat errors output | head -n 3 | tr '\n' ' ')"; fi
     exit 0
 }
 parameter() { # NAME
@@ -45,9 +47,10 @@ else
     done
 fi
 
-backrest --stanza="$stanza" --output=json info >stanza.json || fail $?
-echo "info $(tr -d '\n' <stanza.json | sed 's/"backup":\[.*\],"cipher"/"cipher"/')"
-! grep -q '"code":99' stanza.json || exit 0
+backrest --stanza="$stanza" --output=json info || fail $?
+# With a wrong passphrase, the message quotes random bytes.
+printf 'info %s\n' "$(tr -cd ' -~' <output | sed 's/"backup":\[.*\],"cipher"/"cipher"/')"
+! grep -q '"code":99' output || exit 0
 
 # A command checks only its own options. These two fail in any case, and with 27 or 31 to 37 because of an option.
 for command in backup archive-push; do

@@ -121,12 +121,23 @@ final class HostChecksTest {
                 .startsWith("WARNING clock: the clock is 2.5 s behind");
     }
 
-@Test void knowsWhichPgBackRestTheBackupsNeed() {
- var blocks = declared("pgbackrest_repo: { local: { block: y } }").getFirst();
- var sftp = declared("pgbackrest_repo: { local: { type: sftp, path: /b, sftp_host: h, sftp_host_user: u, sftp_private_key_file: /k } }").getFirst();
- assertThat(problems(ready(HOST, "version|pgbackrest|pgBackRest 2.37"))).containsExactly("ERROR pgbackrest: pgBackRest 2.37 is too old: Matriarch needs 2.41 or later");
- assertThat(problems(ready(blocks, "version|pgbackrest|pgBackRest 2.45"))).singleElement().asString().startsWith("WARNING pgbackrest: block is ignored");
- assertThat(problems(ready(sftp, "version|pgbackrest|pgBackRest 2.45"))).singleElement().asString().contains("ERROR", "sftp_host needs 2.46");
- assertThat(problems(ready(sftp, "version|pgbackrest|pgBackRest 2.55.1"))).isEmpty();
-}
+    @Test
+    void knowsWhichPgBackRestTheBackupsNeed() {
+        var blocks = declared("pgbackrest_repo: { local: { block: y } }").getFirst();
+        var sftp = declared(
+                        "pgbackrest_repo: { local: { type: sftp, path: /b, sftp_host: h, sftp_host_user: u, sftp_private_key_file: /k } }")
+                .getFirst();
+        assertThat(problems(ready(HOST, "version|pgbackrest|pgBackRest 2.37")))
+                .containsExactly("ERROR pgbackrest: pgBackRest 2.37 is too old: Matriarch needs 2.41 or later");
+        assertThat(problems(ready(blocks, "version|pgbackrest|pgBackRest 2.45")))
+                .singleElement()
+                .asString()
+                .startsWith("WARNING pgbackrest: block is ignored");
+        assertThat(problems(ready(sftp, "version|pgbackrest|pgBackRest 2.45")))
+                .singleElement()
+                .asString()
+                .contains("ERROR", "sftp_host needs 2.46");
+        assertThat(problems(ready(sftp, "version|pgbackrest|pgBackRest 2.55.1")))
+                .isEmpty();
+    }
 }

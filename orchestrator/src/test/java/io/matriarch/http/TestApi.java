@@ -1,7 +1,5 @@
 package io.matriarch.http;
 
-import java.util.concurrent.CompletableFuture;
-import io.matriarch.repository.internal.RepositoryHosts;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,6 +26,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.FakeTokens;
@@ -45,6 +44,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The real server on a free port of loopback, over clusters in memory: pg-test has a leader and a replica. */
@@ -64,8 +64,9 @@ public final class TestApi implements AutoCloseable {
     public final MemorySecrets secrets = new MemorySecrets();
     public volatile boolean ready = true;
     public volatile Instant now = START;
-/** What every host says of a backup repository. */
-public volatile RepositoryHosts.Reply repository = new RepositoryHosts.Reply.Tried(Optional.of("pgBackRest 2.55.1"), Optional.empty(), Optional.empty(), false);
+    /** What every host says of a backup repository. */
+    public volatile RepositoryHosts.Reply repository = new RepositoryHosts.Reply.Tried(
+            Optional.of("pgBackRest 2.55.1"), Optional.empty(), Optional.empty(), false);
     /** What a backup of the journal consists of. */
     public volatile BackupFile.Source journal = _ -> {};
 
@@ -103,7 +104,8 @@ public volatile RepositoryHosts.Reply repository = new RepositoryHosts.Reply.Tri
                                 keys,
                                 new AccessPorts(tokens, AuditLog.EMPTY),
                                 new ApiTls(Optional.of(CA), Optional.empty()),
-                                new FakePlanner(), Optional.of((_, _, _) -> CompletableFuture.completedStage(repository))))
+                                new FakePlanner(),
+                                Optional.of((_, _, _) -> CompletableFuture.completedStage(repository))))
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     }

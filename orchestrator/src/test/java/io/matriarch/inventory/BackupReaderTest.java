@@ -1,7 +1,5 @@
 package io.matriarch.inventory;
 
-import io.matriarch.protocol.spec.BackupOptions;
-import java.util.Map;
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertErrors;
 import static io.matriarch.inventory.Inventories.assertNotices;
@@ -12,12 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.BundleSpec;
 import io.matriarch.protocol.spec.S3Spec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,26 +121,31 @@ class BackupReaderTest {
                 true);
         assertThat(cluster.spec().settings().around().backups())
                 .contains(new BackupSpec(
-                        Optional.of("/pgbackrest"),
-                        14,
-                        true,
-                        Optional.empty(),
-                        Optional.of(bucket),
-                        Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))),
-                        Optional.of(1), Optional.empty()).with(BackupOptions.NONE.withRepository(Map.of("block", "y"))));
+                                Optional.of("/pgbackrest"),
+                                14,
+                                true,
+                                Optional.empty(),
+                                Optional.of(bucket),
+                                Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))),
+                                Optional.of(1),
+                                Optional.empty())
+                        .with(BackupOptions.NONE.withRepository(Map.of("block", "y"))));
         assertThat(cluster.backupSecrets())
                 .isEqualTo(new BackupSecrets(
                         Optional.of(new Secret("S3User.Backup")), Optional.of(new Secret("pgBackRest"))));
         assertThat(cluster.spec().toString()).doesNotContain("S3User.Backup", "pgBackRest");
-        assertNotices(inventory, Kind.ADJUSTED)
-                .isEmpty();
+        assertNotices(inventory, Kind.ADJUSTED).isEmpty();
     }
 
-@Test void refusesARepositoryThatWouldTakeNoBackups() {
-Inventories.assertError(ordersWith("pgbackrest_method: minio"), "pgbackrest_method", "does not define");
-Inventories.assertError(ordersWith("pgbackrest_method: blue", "pgbackrest_repo: { blue: { type: azure } }"), "requires azure_account, azure_container, azure_key");
-assertThat(backupsWith("pgbackrest_method: minio", "pgbackrest_enabled: false")).isEmpty();
-}
+    @Test
+    void refusesARepositoryThatWouldTakeNoBackups() {
+        Inventories.assertError(ordersWith("pgbackrest_method: minio"), "pgbackrest_method", "does not define");
+        Inventories.assertError(
+                ordersWith("pgbackrest_method: blue", "pgbackrest_repo: { blue: { type: azure } }"),
+                "requires azure_account, azure_container, azure_key");
+        assertThat(backupsWith("pgbackrest_method: minio", "pgbackrest_enabled: false"))
+                .isEmpty();
+    }
 
     @ParameterizedTest
     @CsvSource(

@@ -1,25 +1,41 @@
 package io.matriarch.ssh;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.repository.internal.RepositoryCheck;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import io.matriarch.agent.postgres.OsAccount;
-import java.nio.file.Path;
-import io.matriarch.repository.internal.RepositoryCheck;
-import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Runs repository.sh on this machine, in place of each host. */
 public record LocalRepositoryHosts(OsAccount account, Path home) {
 
-public RepositoryCheck.Verdict judge(RepositoryCheck check) throws IOException, InterruptedException {
- var probe = check.probes().getFirst();
- var words = List.of("timeout", "60", "sh", "-c", RemoteScript.read("repository.sh"), "sh", home.toString(), "pg-herd", "write");
- var process = new ProcessBuilder(account.command(words)).directory(new File("/")).redirectErrorStream(true).start();
- try (var input = process.outputWriter(StandardCharsets.UTF_8)) { input.write(probe.configuration().value()); }
- var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
- assertThat(process.waitFor()).as(output).isZero();
- var reply = SshRepositoryHosts.reply(new Answer(Optional.of(0), output, ""));
- return check.judge("herd.yml", List.of(new RepositoryCheck.Result(probe, reply)));
-}
+    public RepositoryCheck.Verdict judge(RepositoryCheck check) throws IOException, InterruptedException {
+        var probe = check.probes().getFirst();
+        var words = List.of(
+                "timeout",
+                "60",
+                "sh",
+                "-c",
+                RemoteScript.read("repository.sh"),
+                "sh",
+                home.toString(),
+                "pg-herd",
+                "write");
+        var process = new ProcessBuilder(account.command(words))
+                .directory(new File("/"))
+                .redirectErrorStream(true)
+                .start();
+        try (var input = process.outputWriter(StandardCharsets.UTF_8)) {
+            input.write(probe.configuration().value());
+        }
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        var reply = SshRepositoryHosts.reply(new Answer(Optional.of(0), output, ""));
+        return check.judge("herd.yml", List.of(new RepositoryCheck.Result(probe, reply)));
+    }
 }

@@ -1,29 +1,38 @@
 package io.matriarch.agent.postgres;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 /** pgBackRest's asynchronous archive-push. It leaves PostgreSQL's session and directory, so it outlives the server. */
 record AsyncArchiver(Home home) {
 
-/** Kills it and its workers, so that none archives a WAL file while a rewind or a recovery replaces it. */
-void kill() throws IOException {
- var directory = new BackrestFiles(home).directory();
- var locks = new ArrayList<Path>();
- for (var repository : List.of("lock/1", "lock/2")) {
-  try (var found = Files.newDirectoryStream(directory.resolve(repository), "*.lock")) { found.forEach(locks::add); } catch (NoSuchFileException neverStarted) {
-   // Nothing was pushed asynchronously to this repository.
-  }
- }
- if (locks.isEmpty()) { return; }
- ProcessHandle.allProcesses().filter(process -> {
-  var title = Processes.title(process.pid());
-  return title.contains(" --config=" + directory + "/") && title.contains(" archive-push:");
- }).forEach(ProcessHandle::destroyForcibly);
- for (var lock : locks) { Files.deleteIfExists(lock); }
-}
+    /** Kills it and its workers, so that none archives a WAL file while a rewind or a recovery replaces it. */
+    void kill() throws IOException {
+        var directory = new BackrestFiles(home).directory();
+        var locks = new ArrayList<Path>();
+        for (var repository : List.of("lock/1", "lock/2")) {
+            try (var found = Files.newDirectoryStream(directory.resolve(repository), "*.lock")) {
+                found.forEach(locks::add);
+            } catch (NoSuchFileException neverStarted) {
+                // Nothing was pushed asynchronously to this repository.
+            }
+        }
+        if (locks.isEmpty()) {
+            return;
+        }
+        ProcessHandle.allProcesses()
+                .filter(process -> {
+                    var title = Processes.title(process.pid());
+                    return title.contains(" --config=" + directory + "/") && title.contains(" archive-push:");
+                })
+                .forEach(ProcessHandle::destroyForcibly);
+        for (var lock : locks) {
+            Files.deleteIfExists(lock);
+        }
+    }
 }

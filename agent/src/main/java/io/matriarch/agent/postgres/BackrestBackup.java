@@ -1,134 +1,194 @@
 package io.matriarch.agent.postgres;
 
-import java.util.ArrayList;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.internal.BackrestVersion;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.nio.file.Files;
-import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.runtime.Ticker;
 import java.io.IOException;
-import io.matriarch.protocol.id.InstanceId;
-import java.util.stream.IntStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.matriarch.runtime.Ticker;
-import java.io.UncheckedIOException;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.PostgresServer.Progress;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs {@code pgbackrest backup} for each repository. A single one has to be ready for it; two are made ready here, each by itself. */
 final class BackrestBackup {
 
-/** The annotation that names the instance whose files a backup has copied. */
-static final String INSTANCE = "instance";
+    /** The annotation that names the instance whose files a backup has copied. */
+    static final String INSTANCE = "instance";
 
-/** The annotation that says why a backup was not taken from a standby, although that is declared. */
-static final String FALLBACK = "standby-fallback";
+    /** The annotation that says why a backup was not taken from a standby, although that is declared. */
+    static final String FALLBACK = "standby-fallback";
 
-private static final Logger LOG = LoggerFactory.getLogger(BackrestBackup.class);
-private static final Duration LONGEST_BACKUP = Duration.ofHours(24);
-private static final Duration SHORT_COMMAND = Duration.ofSeconds(30);
+    private static final Logger LOG = LoggerFactory.getLogger(BackrestBackup.class);
+    private static final Duration LONGEST_BACKUP = Duration.ofHours(24);
+    private static final Duration SHORT_COMMAND = Duration.ofSeconds(30);
 
-private final Home home; private final BackrestFiles files; private final Commands commands; private final BackupStandby standby; private final RepositoryRoom room;
+    private final Home home;
+    private final BackrestFiles files;
+    private final Commands commands;
+    private final BackupStandby standby;
+    private final RepositoryRoom room;
 
-BackrestBackup(Home home, OsAccount account, Ticker ticker) { this.home = home; files = new BackrestFiles(home); commands = new Commands(account, home.directory());
- standby = new BackupStandby(home, commands, ticker); room = new RepositoryRoom(home, DiskSpace::at); }
+    BackrestBackup(Home home, OsAccount account, Ticker ticker) {
+        this.home = home;
+        files = new BackrestFiles(home);
+        commands = new Commands(account, home.directory());
+        standby = new BackupStandby(home, commands, ticker);
+        room = new RepositoryRoom(home, DiskSpace::at);
+    }
 
-/** @param share hears how much is copied, of 1 */
-private record Job(ServerSettings settings, BackupSpec backups, int repository, BackupType type, Consumer<Double> share) {}
+    /** @param share hears how much is copied, of 1 */
+    private record Job(
+            ServerSettings settings, BackupSpec backups, int repository, BackupType type, Consumer<Double> share) {}
 
-/** Fails unless every repository has the backup. */
-Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
- var backups = settings.cluster().around().backups().orElse(BackupSpec.LOCAL);
- var bytes = ServerFiles.size(home.data());
- var total = Optional.of(bytes * backups.repositories());
- var jobs = IntStream.rangeClosed(1, backups.repositories()).mapToObj(repository -> new Job(settings, backups, repository, type, share -> progress.accept(new Progress((long) ((repository - 1 + share) * bytes), total)))).toList();
- return jobs.size() == 1 ? take(jobs.getFirst()) : takeEach(jobs);
-}
+    /** Fails unless every repository has the backup. */
+    Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
+        var backups = settings.cluster().around().backups().orElse(BackupSpec.LOCAL);
+        var bytes = ServerFiles.size(home.data());
+        var total = Optional.of(bytes * backups.repositories());
+        var jobs = IntStream.rangeClosed(1, backups.repositories())
+                .mapToObj(repository -> new Job(
+                        settings,
+                        backups,
+                        repository,
+                        type,
+                        share -> progress.accept(new Progress((long) ((repository - 1 + share) * bytes), total))))
+                .toList();
+        return jobs.size() == 1 ? take(jobs.getFirst()) : takeEach(jobs);
+    }
 
-private Outcome takeEach(List<Job> jobs) {
- var results = new ArrayList<String>();
- var failed = false;
- for (var job : jobs) {
-  var failure = obstacle(job).or(() -> failure(take(job)));
-  if (Thread.currentThread().isInterrupted()) { return new Outcome.Failed("cancelled"); }
-  results.add("repository %d: %s".formatted(job.repository(), failure.orElse("completed")));
-  failed |= failure.isPresent();
- }
- return failed ? new Outcome.Failed(String.join("; ", results)) : new Outcome.Done();
-}
+    private Outcome takeEach(List<Job> jobs) {
+        var results = new ArrayList<String>();
+        var failed = false;
+        for (var job : jobs) {
+            var failure = obstacle(job).or(() -> failure(take(job)));
+            if (Thread.currentThread().isInterrupted()) {
+                return new Outcome.Failed("cancelled");
+            }
+            results.add("repository %d: %s".formatted(job.repository(), failure.orElse("completed")));
+            failed |= failure.isPresent();
+        }
+        return failed ? new Outcome.Failed(String.join("; ", results)) : new Outcome.Done();
+    }
 
-private Optional<String> obstacle(Job job) {
- var words = files.commandIn(job.repository(), job.settings(), "--io-timeout=5", "--log-level-console=off", "stanza-create");
- return room.lack(job.backups(), job.repository(), expectedBytes(job)).or(() -> failure(outcome(commands.run(words, SHORT_COMMAND), "stanza-create", SHORT_COMMAND)));
-}
+    private Optional<String> obstacle(Job job) {
+        var words = files.commandIn(
+                job.repository(), job.settings(), "--io-timeout=5", "--log-level-console=off", "stanza-create");
+        return room.lack(job.backups(), job.repository(), expectedBytes(job))
+                .or(() -> failure(outcome(commands.run(words, SHORT_COMMAND), "stanza-create", SHORT_COMMAND)));
+    }
 
-/** What a backup adds to a directory, by the last full one there; the first may be as large as the data. */
-private long expectedBytes(Job job) {
- if (job.backups().isRemote(job.repository())) { return 0; }
- var path = Optional.ofNullable(BackrestOptions.repository(job.backups(), job.repository()).get("path")).map(Path::of).orElse(home.directory().resolve("backup"));
- try (var labels = Files.list(path.resolve("backup/" + job.settings().instance().cluster()))) {
-  return labels.filter(label -> label.toString().endsWith("F") && Files.exists(label.resolve("backup.manifest"))).max(Comparator.naturalOrder())
-   .map(full -> job.type() == BackupType.FULL ? ServerFiles.size(full) : 0).orElseGet(() -> ServerFiles.size(home.data()));
- } catch (IOException | UncheckedIOException noStanza) { return ServerFiles.size(home.data()); }
-}
+    /** What a backup adds to a directory, by the last full one there; the first may be as large as the data. */
+    private long expectedBytes(Job job) {
+        if (job.backups().isRemote(job.repository())) {
+            return 0;
+        }
+        var path = Optional.ofNullable(BackrestOptions.repository(job.backups(), job.repository())
+                        .get("path"))
+                .map(Path::of)
+                .orElse(home.directory().resolve("backup"));
+        try (var labels =
+                Files.list(path.resolve("backup/" + job.settings().instance().cluster()))) {
+            return labels.filter(
+                            label -> label.toString().endsWith("F") && Files.exists(label.resolve("backup.manifest")))
+                    .max(Comparator.naturalOrder())
+                    .map(full -> job.type() == BackupType.FULL ? ServerFiles.size(full) : 0)
+                    .orElseGet(() -> ServerFiles.size(home.data()));
+        } catch (IOException | UncheckedIOException noStanza) {
+            return ServerFiles.size(home.data());
+        }
+    }
 
-private Outcome take(Job job) {
- var port = job.backups().options().standbyPort();
- if (port.isEmpty()) { return copy(job, job.settings().instance(), List.of()); }
- return switch (standby.choose(job.settings(), port.get())) {
-  case BackupStandby.Choice.None(var why) -> fallBack(job, why);
-  case BackupStandby.Choice.Found(var instance, var arguments) -> {
-   var outcome = copy(job, instance, arguments);
-   yield outcome instanceof Outcome.Failed(var why) ? fallBack(job, instance + ": " + why) : outcome;
-  }
- };
-}
+    private Outcome take(Job job) {
+        var port = job.backups().options().standbyPort();
+        if (port.isEmpty()) {
+            return copy(job, job.settings().instance(), List.of());
+        }
+        return switch (standby.choose(job.settings(), port.get())) {
+            case BackupStandby.Choice.None(var why) -> fallBack(job, why);
+            case BackupStandby.Choice.Found(var instance, var arguments) -> {
+                var outcome = copy(job, instance, arguments);
+                yield outcome instanceof Outcome.Failed(var why) ? fallBack(job, instance + ": " + why) : outcome;
+            }
+        };
+    }
 
-private Outcome fallBack(Job job, String why) {
- LOG.warn("taking the backup from the primary instead of a standby: {}", why);
- return copy(job, job.settings().instance(), List.of(annotation(FALLBACK, why)));
-}
+    private Outcome fallBack(Job job, String why) {
+        LOG.warn("taking the backup from the primary instead of a standby: {}", why);
+        return copy(job, job.settings().instance(), List.of(annotation(FALLBACK, why)));
+    }
 
-private Outcome copy(Job job, InstanceId source, List<String> arguments) {
- var words = new ArrayList<>(files.commandIn(job.repository(), job.settings(), "--repo=" + job.repository(), "--type=" + job.type().word(), annotation(INSTANCE, source.value()), "--log-level-console=off", "--log-level-stderr=detail", "--no-log-timestamp"));
- words.addAll(arguments);
- if (job.backups().options().standbyPort().isPresent()) {
-  // The files of an aborted backup may be another instance's.
-  words.add("--no-resume");
- }
- if (usesBlocks(job)) { words.add("--" + BackrestOptions.prefix(job.repository()) + "block"); }
- words.add("backup");
- var ran = commands.run(words, Map.of(), LONGEST_BACKUP, line -> Backrest.share(line).ifPresent(job.share()));
- var outcome = outcome(ran, "the backup", LONGEST_BACKUP);
- if (outcome instanceof Outcome.Done) { LOG.info("completed {} backup of {} in repository {}", job.type().word(), source, job.repository()); }
- return outcome;
-}
+    private Outcome copy(Job job, InstanceId source, List<String> arguments) {
+        var words = new ArrayList<>(files.commandIn(
+                job.repository(),
+                job.settings(),
+                "--repo=" + job.repository(),
+                "--type=" + job.type().word(),
+                annotation(INSTANCE, source.value()),
+                "--log-level-console=off",
+                "--log-level-stderr=detail",
+                "--no-log-timestamp"));
+        words.addAll(arguments);
+        if (job.backups().options().standbyPort().isPresent()) {
+            // The files of an aborted backup may be another instance's.
+            words.add("--no-resume");
+        }
+        if (usesBlocks(job)) {
+            words.add("--" + BackrestOptions.prefix(job.repository()) + "block");
+        }
+        words.add("backup");
+        var ran = commands.run(
+                words, Map.of(), LONGEST_BACKUP, line -> Backrest.share(line).ifPresent(job.share()));
+        var outcome = outcome(ran, "the backup", LONGEST_BACKUP);
+        if (outcome instanceof Outcome.Done) {
+            LOG.info("completed {} backup of {} in repository {}", job.type().word(), source, job.repository());
+        }
+        return outcome;
+    }
 
-private boolean usesBlocks(Job job) {
- if (BackrestOptions.wantsBlocks(job.backups(), job.repository()) && commands.run(List.of(BackrestFiles.PROGRAM, "version"), SHORT_COMMAND) instanceof Commands.Ran.Exited exited) {
-  var version = BackrestVersion.parse(exited.output());
-  version.flatMap(installed -> installed.limitation(job.backups())).ifPresent(LOG::warn);
-  return version.filter(BackrestVersion::hasBlocks).isPresent();
- }
- return false;
-}
+    private boolean usesBlocks(Job job) {
+        if (BackrestOptions.wantsBlocks(job.backups(), job.repository())
+                && commands.run(List.of(BackrestFiles.PROGRAM, "version"), SHORT_COMMAND)
+                        instanceof Commands.Ran.Exited exited) {
+            var version = BackrestVersion.parse(exited.output());
+            version.flatMap(installed -> installed.limitation(job.backups())).ifPresent(LOG::warn);
+            return version.filter(BackrestVersion::hasBlocks).isPresent();
+        }
+        return false;
+    }
 
-private static String annotation(String key, String value) { return "--annotation=" + key + "=" + value; }
+    private static String annotation(String key, String value) {
+        return "--annotation=" + key + "=" + value;
+    }
 
-private static Outcome outcome(Commands.Ran ran, String what, Duration timeout) {
- return switch (ran) { case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done(); case Commands.Ran.Exited exited -> new Outcome.Failed(Backrest.errors(exited)); case Commands.Ran.TimedOut _ -> new Outcome.TimedOut(what + " took more than " + Durations.text(timeout)); case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why); };
-}
+    private static Outcome outcome(Commands.Ran ran, String what, Duration timeout) {
+        return switch (ran) {
+            case Commands.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case Commands.Ran.Exited exited -> new Outcome.Failed(Backrest.errors(exited));
+            case Commands.Ran.TimedOut _ -> new Outcome.TimedOut(what + " took more than " + Durations.text(timeout));
+            case Commands.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+        };
+    }
 
-private static Optional<String> failure(Outcome outcome) {
- return switch (outcome) { case Outcome.Done _ -> Optional.empty(); case Outcome.Failed(var why) -> Optional.of(why); case Outcome.TimedOut(var why) -> Optional.of(why); };
-}
+    private static Optional<String> failure(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Done _ -> Optional.empty();
+            case Outcome.Failed(var why) -> Optional.of(why);
+            case Outcome.TimedOut(var why) -> Optional.of(why);
+        };
+    }
 }

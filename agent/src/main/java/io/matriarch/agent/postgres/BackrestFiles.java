@@ -1,20 +1,16 @@
 package io.matriarch.agent.postgres;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.S3Spec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Objects;
 
 /**
  * What pgBackRest has to know of a server, as a function of its settings. Its own places are below the instance's directory, so that
@@ -28,9 +24,9 @@ record BackrestFiles(Home home) {
 
     private static final String PUSH_SCRIPT = "archive-push.sh";
 
-private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
+    private static final String PUSH_SCRIPT_TEXT = resource(PUSH_SCRIPT);
 
-Path directory() {
+    Path directory() {
         return home.directory().resolve(PROGRAM);
     }
 
@@ -44,46 +40,70 @@ Path directory() {
     }
 
     /** With two repositories each has a file of its own as well, so that a command does not wait for the other. */
-private Path configuration(int repository) { return directory().resolve("repo" + repository + ".conf"); }
+    private Path configuration(int repository) {
+        return directory().resolve("repo" + repository + ".conf");
+    }
 
-/** Writes all files. They hold secrets, so only PostgreSQL's account can read them. */
-void write(ServerFiles files, ServerSettings settings, BackupSpec backups, Path sockets) throws IOException {
- var text = text(settings, backups, sockets);
- files.directory(directory());
- files.configure(configuration(), text.ofAll());
- // The script goes by whether repo2.conf exists.
- if (backups.repositories() == 2) {
-  files.configure(configuration(1), text.of(1));
-  files.configure(configuration(2), text.of(2));
- } else {
-  Files.deleteIfExists(configuration(2));
-  Files.deleteIfExists(configuration(1));
- }
- if (text.isAsynchronous()) { files.configure(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT); } else { Files.deleteIfExists(directory().resolve(PUSH_SCRIPT)); }
-}
+    /** Writes all files. They hold secrets, so only PostgreSQL's account can read them. */
+    void write(ServerFiles files, ServerSettings settings, BackupSpec backups, Path sockets) throws IOException {
+        var text = text(settings, backups, sockets);
+        files.directory(directory());
+        files.configure(configuration(), text.ofAll());
+        // The script goes by whether repo2.conf exists.
+        if (backups.repositories() == 2) {
+            files.configure(configuration(1), text.of(1));
+            files.configure(configuration(2), text.of(2));
+        } else {
+            Files.deleteIfExists(configuration(2));
+            Files.deleteIfExists(configuration(1));
+        }
+        if (text.isAsynchronous()) {
+            files.configure(directory().resolve(PUSH_SCRIPT), PUSH_SCRIPT_TEXT);
+        } else {
+            Files.deleteIfExists(directory().resolve(PUSH_SCRIPT));
+        }
+    }
 
-/** The text of {@link #configuration()}. */
-String render(ServerSettings settings, BackupSpec backups, Path sockets) { return text(settings, backups, sockets).ofAll(); }
+    /** The text of {@link #configuration()}. */
+    String render(ServerSettings settings, BackupSpec backups, Path sockets) {
+        return text(settings, backups, sockets).ofAll();
+    }
 
-private BackrestConfiguration text(ServerSettings settings, BackupSpec backups, Path sockets) {
- return new BackrestConfiguration(home, directory(), settings, backups, sockets, Runtime.getRuntime().availableProcessors());
-}
+    private BackrestConfiguration text(ServerSettings settings, BackupSpec backups, Path sockets) {
+        return new BackrestConfiguration(
+                home,
+                directory(),
+                settings,
+                backups,
+                sockets,
+                Runtime.getRuntime().availableProcessors());
+    }
 
-/** A command that sees only repository 1 or 2, under that number. */
-List<String> commandIn(int repository, ServerSettings settings, String... words) {
- var hasTwo = settings.cluster().around().backups().filter(backups -> backups.repositories() == 2).isPresent();
- return command(hasTwo ? configuration(repository) : configuration(), settings.instance().cluster(), words);
-}
+    /** A command that sees only repository 1 or 2, under that number. */
+    List<String> commandIn(int repository, ServerSettings settings, String... words) {
+        var hasTwo = settings.cluster()
+                .around()
+                .backups()
+                .filter(backups -> backups.repositories() == 2)
+                .isPresent();
+        return command(
+                hasTwo ? configuration(repository) : configuration(),
+                settings.instance().cluster(),
+                words);
+    }
 
-/** A command of pgBackRest. */
+    /** A command of pgBackRest. */
     List<String> command(ServerSettings settings, String... words) {
         return command(settings.instance().cluster(), words);
     }
 
     /** A command about the backups of another cluster in the same repository. */
-    List<String> command(ClusterName cluster, String... words) { return command(configuration(), cluster, words); }
+    List<String> command(ClusterName cluster, String... words) {
+        return command(configuration(), cluster, words);
+    }
 
-private static List<String> command(Path configuration, ClusterName cluster, String... words) { var command = new ArrayList<String>();
+    private static List<String> command(Path configuration, ClusterName cluster, String... words) {
+        var command = new ArrayList<String>();
         command.add(PROGRAM);
         command.add("--config=" + configuration);
         command.add("--stanza=" + cluster);
@@ -96,15 +116,17 @@ private static List<String> command(Path configuration, ClusterName cluster, Str
      * missing, WAL is dropped so that PostgreSQL keeps running, and the agent reports it. An empty file is the placeholder of a skipped
      * timeline ({@link HistoryFiles}): it does not replace a history that the archive has of that number.
      */
-String archiveCommand(ServerSettings settings) {
- var program = "%s --config=\"$d/pgbackrest.conf\" --stanza=%s".formatted(PROGRAM, stanza(settings));
- return String.join("; ", "d=" + quoted(directory()),
-  "command -v %s >/dev/null || exit 0".formatted(PROGRAM),
-  "[ ! -s \"$d/%1$s\" ] || exec sh \"$d/%1$s\" %2$s \"%%p\"".formatted(PUSH_SCRIPT, stanza(settings)),
-  "[ ! -e \"$d/full\" ] || exit 0",
-  "if [ ! -s \"%%p\" ] && %s archive-get %%f \"$d/probed-history\"; then exit 0; fi".formatted(program),
-  "exec %s archive-push \"%%p\"".formatted(program));
-}
+    String archiveCommand(ServerSettings settings) {
+        var program = "%s --config=\"$d/pgbackrest.conf\" --stanza=%s".formatted(PROGRAM, stanza(settings));
+        return String.join(
+                "; ",
+                "d=" + quoted(directory()),
+                "command -v %s >/dev/null || exit 0".formatted(PROGRAM),
+                "[ ! -s \"$d/%1$s\" ] || exec sh \"$d/%1$s\" %2$s \"%%p\"".formatted(PUSH_SCRIPT, stanza(settings)),
+                "[ ! -e \"$d/full\" ] || exit 0",
+                "if [ ! -s \"%%p\" ] && %s archive-get %%f \"$d/probed-history\"; then exit 0; fi".formatted(program),
+                "exec %s archive-push \"%%p\"".formatted(program));
+    }
 
     /**
      * PostgreSQL's restore_command. It fetches no history file: the archive may know timelines that the leader has not come by, and
@@ -123,7 +145,11 @@ String archiveCommand(ServerSettings settings) {
         return settings.instance().cluster().value();
     }
 
-private static String resource(String name) {
- try (var in = Objects.requireNonNull(BackrestFiles.class.getResourceAsStream(name), name)) { return new String(in.readAllBytes(), StandardCharsets.UTF_8); } catch (IOException unreadable) { throw new UncheckedIOException(unreadable); }
-}
+    private static String resource(String name) {
+        try (var in = Objects.requireNonNull(BackrestFiles.class.getResourceAsStream(name), name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
 }

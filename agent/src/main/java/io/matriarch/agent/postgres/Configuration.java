@@ -1,7 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.Units;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
@@ -11,7 +9,9 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.FixedParameters;
+import io.matriarch.protocol.spec.Units;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -330,15 +330,29 @@ record Configuration(
         values.putAll(parameters.usual());
         inherited.ifPresent(before -> {
             values.keySet().retainAll(FOR_FAILOVER);
-            values.putAll(before); values.putAll(tls().defaults()); });
- settings.cluster().around().backups().map(BackupSpec::archiveTimeout).filter(Duration::isPositive).ifPresent(limit -> values.put("archive_timeout", archiveTimeout(limit, values.getOrDefault("archive_timeout", "0"))));
- return values; }
+            values.putAll(before);
+            values.putAll(tls().defaults());
+        });
+        settings.cluster()
+                .around()
+                .backups()
+                .map(BackupSpec::archiveTimeout)
+                .filter(Duration::isPositive)
+                .ifPresent(limit -> values.put(
+                        "archive_timeout", archiveTimeout(limit, values.getOrDefault("archive_timeout", "0"))));
+        return values;
+    }
 
-/** A tenth of the limit is left for the push. An adopted server keeps a shorter timeout. */
-static String archiveTimeout(Duration limit, String inherited) {
- var seconds = Math.max(1, limit.toSeconds() * 9 / 10);
- return Units.duration(inherited).or(() -> Units.duration(inherited + "s")).map(Duration::toSeconds).filter(own -> own > 0 && own < seconds).orElse(seconds) + "s";
-}
+    /** A tenth of the limit is left for the push. An adopted server keeps a shorter timeout. */
+    static String archiveTimeout(Duration limit, String inherited) {
+        var seconds = Math.max(1, limit.toSeconds() * 9 / 10);
+        return Units.duration(inherited)
+                        .or(() -> Units.duration(inherited + "s"))
+                        .map(Duration::toSeconds)
+                        .filter(own -> own > 0 && own < seconds)
+                        .orElse(seconds)
+                + "s";
+    }
 
     /**
      * Whether a rule of access asks for it, or somebody has declared a certificate. Clients would use it wherever it is offered, and those

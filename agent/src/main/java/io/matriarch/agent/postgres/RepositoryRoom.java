@@ -1,9 +1,8 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.BackrestOptions;
-import java.util.stream.IntStream;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.text.Amounts;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -33,13 +33,22 @@ final class RepositoryRoom {
     }
 
     /** Why {@code bytes} more in the repository are too many; empty when they are not. */
-    Optional<String> lack(BackupSpec backups, long bytes) { return IntStream.rangeClosed(1, backups.repositories()).boxed().flatMap(number -> lack(backups, number, bytes).stream()).findFirst(); }
+    Optional<String> lack(BackupSpec backups, long bytes) {
+        return IntStream.rangeClosed(1, backups.repositories())
+                .boxed()
+                .flatMap(number -> lack(backups, number, bytes).stream())
+                .findFirst();
+    }
 
-/** The same for repository 1 or 2 alone. */
-Optional<String> lack(BackupSpec backups, int number, long bytes) { if (backups.isRemote(number)) {
+    /** The same for repository 1 or 2 alone. */
+    Optional<String> lack(BackupSpec backups, int number, long bytes) {
+        if (backups.isRemote(number)) {
             return Optional.empty();
         }
-        var repository = nearest(Optional.ofNullable(BackrestOptions.repository(backups, number).get("path")).map(Path::of).orElse(home.directory()));
+        var repository = nearest(
+                Optional.ofNullable(BackrestOptions.repository(backups, number).get("path"))
+                        .map(Path::of)
+                        .orElse(home.directory()));
         return Stream.of(home.data(), home.data().resolve("pg_wal"))
                 .filter(written -> isOnOneDisk(written, repository))
                 .flatMap(written -> disks.apply(written).stream())

@@ -19,8 +19,8 @@ public final class Entourage {
         if (situation.retired()) {
             return List.of();
         }
-        var others =
-                Stream.of(Haproxy.of(situation), PostgresExporter.of(situation), BackupServer.of(situation)).flatMap(Optional::stream);
+        var others = Stream.of(Haproxy.of(situation), PostgresExporter.of(situation), BackupServer.of(situation))
+                .flatMap(Optional::stream);
         return Stream.concat(others, Pgbouncer.of(situation, preparedStatements).stream())
                 .toList();
     }

@@ -1,8 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
@@ -15,10 +12,13 @@ import io.matriarch.protocol.spec.BundleSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.S3Spec;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackrestFilesTest {
 
@@ -99,11 +99,27 @@ class BackrestFilesTest {
         assertThat(files.archiveCommand(settings(secrets))).doesNotContain("S3User");
     }
 
-@Test void processesFollowTheCoresAndOnlyArchivePushIsAsynchronous() {
- assertThat(new BackrestConfiguration(files.home(), files.directory(), settings(BackupSecrets.NONE), BackupSpec.LOCAL, SOCKETS, 12).ofAll())
-  .contains("[global:backup]\nprocess-max=6\n", "[global:restore]\nprocess-max=12\n", "[global:archive-push]\narchive-async=y\nprocess-max=3\n").containsOnlyOnce("archive-async");
-}
+    @Test
+    void processesFollowTheCoresAndOnlyArchivePushIsAsynchronous() {
+        assertThat(new BackrestConfiguration(
+                                files.home(),
+                                files.directory(),
+                                settings(BackupSecrets.NONE),
+                                BackupSpec.LOCAL,
+                                SOCKETS,
+                                12)
+                        .ofAll())
+                .contains(
+                        "[global:backup]\nprocess-max=6\n",
+                        "[global:restore]\nprocess-max=12\n",
+                        "[global:archive-push]\narchive-async=y\nprocess-max=3\n")
+                .containsOnlyOnce("archive-async");
+    }
 
-@ParameterizedTest @CsvSource({"300, 0, 270s", "300, 1h, 270s", "300, 60, 60s", "300, 2min, 120s", "1, 0, 1s"})
-void archiveTimeoutLeavesTimeForThePush(int limitSeconds, String inherited, String expected) { assertThat(Configuration.archiveTimeout(Duration.ofSeconds(limitSeconds), inherited)).isEqualTo(expected); }
+    @ParameterizedTest
+    @CsvSource({"300, 0, 270s", "300, 1h, 270s", "300, 60, 60s", "300, 2min, 120s", "1, 0, 1s"})
+    void archiveTimeoutLeavesTimeForThePush(int limitSeconds, String inherited, String expected) {
+        assertThat(Configuration.archiveTimeout(Duration.ofSeconds(limitSeconds), inherited))
+                .isEqualTo(expected);
+    }
 }

@@ -1,127 +1,200 @@
 package io.matriarch.repository.internal;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.failover.Timings;
+import io.matriarch.inventory.InventoryError;
+import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.BackupSecrets;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.internal.BackrestVersion;
-import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.cluster.ClusterState;
-import java.util.function.Consumer;
-import io.matriarch.inventory.InventoryError;
-import com.fasterxml.jackson.core.JsonProcessingException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.matriarch.node.NodeProfile;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Optional;
-import io.matriarch.protocol.agent.Secret;
-import java.util.stream.Stream;
-import io.matriarch.failover.Timings;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 /**
  * Which hosts of one cluster have to try its declared repositories, and what their replies mean.
  *
  * @param present the cluster as it is; empty for a new one
  */
-public record RepositoryCheck(ClusterSpec declared, BackupSpec backups, BackupSecrets secrets, Optional<ClusterState> present, boolean secretsChange) {
+public record RepositoryCheck(
+        ClusterSpec declared,
+        BackupSpec backups,
+        BackupSecrets secrets,
+        Optional<ClusterState> present,
+        boolean secretsChange) {
 
-private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper();
 
-/** The status of {@code pgbackrest info} for a repository that it cannot read. */
-private static final int UNREADABLE = 99;
+    /** The status of {@code pgbackrest info} for a repository that it cannot read. */
+    private static final int UNREADABLE = 99;
 
-private static final int LONGEST_REASON = 400;
+    private static final int LONGEST_REASON = 400;
 
-public record Probe(NodeProfile host, int repository, Secret configuration) {}
+    public record Probe(NodeProfile host, int repository, Secret configuration) {}
 
-public record Result(Probe probe, RepositoryHosts.Reply reply) {}
+    public record Result(Probe probe, RepositoryHosts.Reply reply) {}
 
-/** @param replacesArchiveCommand whether a server archives by a command that is not Matriarch's */
-public record Verdict(List<InventoryError> errors, List<String> notices, boolean replacesArchiveCommand) {}
+    /** @param replacesArchiveCommand whether a server archives by a command that is not Matriarch's */
+    public record Verdict(List<InventoryError> errors, List<String> notices, boolean replacesArchiveCommand) {}
 
-/** From all hosts where something changes, and otherwise from new ones: a store that is down blocks no unrelated change. */
-public List<Probe> probes() {
- var probes = new ArrayList<Probe>();
- for (var instance : declared.instances()) {
-  var isNew = present.flatMap(state -> state.instance(instance.id())).isEmpty();
-  var host = new NodeProfile(instance.id(), instance.address(), instance.settingsIn(declared.settings()), List.of(), Timings.of(declared.settings()).lease());
-  for (var repository = 1; repository <= backups.repositories(); repository++) {
-   if (isNew || changes(repository)) { probes.add(new Probe(host, repository, configuration(repository))); }
-  }
- }
- return probes;
-}
+    /** From all hosts where something changes, and otherwise from new ones: a store that is down blocks no unrelated change. */
+    public List<Probe> probes() {
+        var probes = new ArrayList<Probe>();
+        for (var instance : declared.instances()) {
+            var isNew = present.flatMap(state -> state.instance(instance.id())).isEmpty();
+            var host = new NodeProfile(
+                    instance.id(),
+                    instance.address(),
+                    instance.settingsIn(declared.settings()),
+                    List.of(),
+                    Timings.of(declared.settings()).lease());
+            for (var repository = 1; repository <= backups.repositories(); repository++) {
+                if (isNew || changes(repository)) {
+                    probes.add(new Probe(host, repository, configuration(repository)));
+                }
+            }
+        }
+        return probes;
+    }
 
-private Optional<BackupSpec> before() { return present.flatMap(state -> state.settings().around().backups()); }
+    private Optional<BackupSpec> before() {
+        return present.flatMap(state -> state.settings().around().backups());
+    }
 
-private boolean changes(int repository) { return secretsChange || !before().map(old -> options(old, repository)).equals(Optional.of(options(backups, repository))); }
+    private boolean changes(int repository) {
+        return secretsChange
+                || !before().map(old -> options(old, repository)).equals(Optional.of(options(backups, repository)));
+    }
 
-private static List<Object> options(BackupSpec backups, int repository) {
- return List.of(BackrestOptions.global(backups), BackrestOptions.repository(backups, repository), backups.options().secretRevisions().keySet().stream().filter(name -> name.startsWith(BackrestOptions.prefix(repository))).toList());
-}
+    private static List<Object> options(BackupSpec backups, int repository) {
+        return List.of(
+                BackrestOptions.global(backups),
+                BackrestOptions.repository(backups, repository),
+                backups.options().secretRevisions().keySet().stream()
+                        .filter(name -> name.startsWith(BackrestOptions.prefix(repository)))
+                        .toList());
+    }
 
-private Secret configuration(int repository) {
- var lines = new ArrayList<>(List.of("[global]"));
- lines.addAll(BackrestOptions.lines("", BackrestOptions.global(backups)));
- lines.addAll(BackrestOptions.lines(BackrestOptions.prefix(1), BackrestOptions.inFile(backups, secrets, repository)));
- return new Secret(String.join("\n", lines) + "\n");
-}
+    private Secret configuration(int repository) {
+        var lines = new ArrayList<>(List.of("[global]"));
+        lines.addAll(BackrestOptions.lines("", BackrestOptions.global(backups)));
+        lines.addAll(
+                BackrestOptions.lines(BackrestOptions.prefix(1), BackrestOptions.inFile(backups, secrets, repository)));
+        return new Secret(String.join("\n", lines) + "\n");
+    }
 
-/** @param file the inventory's name, for the errors */
-public Verdict judge(String file, List<Result> results) {
- var errors = new TreeMap<Integer, InventoryError>();
- var notices = new LinkedHashSet<String>();
- var tried = results.stream().filter(result -> result.reply() instanceof RepositoryHosts.Reply.Tried).map(result -> result.probe().repository()).toList();
- var archives = false;
- for (var result : results) {
-  var repository = result.probe().repository();
-  var host = result.probe().host().address();
-  var path = declared.name() + (repository == 1 ? ".pgbackrest_repo" : ".pgbackrest_second_method");
-  Consumer<String> refuse = rule -> errors.putIfAbsent(repository, new InventoryError(file, path, 0, "", rule));
-  switch (result.reply()) {
-   case RepositoryHosts.Reply.Tried reply -> {
-    archives |= reply.archives();
-    reply.version().flatMap(BackrestVersion::parse).flatMap(version -> version.limitation(backups)).ifPresent(notices::add);
-    obstacle(result.probe(), reply).map(why -> "the repository cannot be used from %s: %s".formatted(host, shown(why, repository))).ifPresent(refuse);
-   }
-   case RepositoryHosts.Reply.Unreachable(var why) when before().isPresent() && changes(repository) && !tried.contains(repository) ->
-    refuse.accept("no host could try the changed repository, so the present one stays; %s: %s".formatted(host, why));
-   case RepositoryHosts.Reply.Unreachable(var why) -> notices.add("the backup repository was not tried from %s: %s".formatted(host, why));
-  }
- }
- return new Verdict(List.copyOf(errors.values()), List.copyOf(notices), archives && present.isPresent() && before().isEmpty());
-}
+    /** @param file the inventory's name, for the errors */
+    public Verdict judge(String file, List<Result> results) {
+        var errors = new TreeMap<Integer, InventoryError>();
+        var notices = new LinkedHashSet<String>();
+        var tried = results.stream()
+                .filter(result -> result.reply() instanceof RepositoryHosts.Reply.Tried)
+                .map(result -> result.probe().repository())
+                .toList();
+        var archives = false;
+        for (var result : results) {
+            var repository = result.probe().repository();
+            var host = result.probe().host().address();
+            var path = declared.name() + (repository == 1 ? ".pgbackrest_repo" : ".pgbackrest_second_method");
+            Consumer<String> refuse =
+                    rule -> errors.putIfAbsent(repository, new InventoryError(file, path, 0, "", rule));
+            switch (result.reply()) {
+                case RepositoryHosts.Reply.Tried reply -> {
+                    archives |= reply.archives();
+                    reply.version()
+                            .flatMap(BackrestVersion::parse)
+                            .flatMap(version -> version.limitation(backups))
+                            .ifPresent(notices::add);
+                    obstacle(result.probe(), reply)
+                            .map(why ->
+                                    "the repository cannot be used from %s: %s".formatted(host, shown(why, repository)))
+                            .ifPresent(refuse);
+                }
+                case RepositoryHosts.Reply.Unreachable(var why)
+                when before().isPresent() && changes(repository) && !tried.contains(repository) ->
+                    refuse.accept("no host could try the changed repository, so the present one stays; %s: %s"
+                            .formatted(host, why));
+                case RepositoryHosts.Reply.Unreachable(var why) ->
+                    notices.add("the backup repository was not tried from %s: %s".formatted(host, why));
+            }
+        }
+        return new Verdict(
+                List.copyOf(errors.values()),
+                List.copyOf(notices),
+                archives && present.isPresent() && before().isEmpty());
+    }
 
-private Optional<String> obstacle(Probe probe, RepositoryHosts.Reply.Tried reply) {
- if (reply.version().isEmpty()) { return Optional.of("pgbackrest is not installed; run matriarch prepare"); }
- return reply.version().flatMap(BackrestVersion::parse).flatMap(version -> version.obstacle(backups)).or(reply::error).or(() -> reply.info().flatMap(info -> obstacleIn(info, !backups.isRemote(probe.repository()) && present.filter(state -> state.isLedBy(probe.host().instance())).isEmpty())));
-}
+    private Optional<String> obstacle(Probe probe, RepositoryHosts.Reply.Tried reply) {
+        if (reply.version().isEmpty()) {
+            return Optional.of("pgbackrest is not installed; run matriarch prepare");
+        }
+        return reply.version()
+                .flatMap(BackrestVersion::parse)
+                .flatMap(version -> version.obstacle(backups))
+                .or(reply::error)
+                .or(() -> reply.info()
+                        .flatMap(info -> obstacleIn(
+                                info,
+                                !backups.isRemote(probe.repository())
+                                        && present.filter(state -> state.isLedBy(
+                                                        probe.host().instance()))
+                                                .isEmpty())));
+    }
 
-/** @param mayBeUnused a directory on a standby may date from before several major upgrades */
-private Optional<String> obstacleIn(String info, boolean mayBeUnused) {
- try {
-  var stanza = JSON.readTree(info).path(0);
-  var status = stanza.path("repo").path(0).path("status");
-  if (status.path("code").asInt() == UNREADABLE) {
-   var message = status.path("message").asText();
-   return Optional.of(message.contains("CryptoError") || (message.contains("FormatError") && message.contains("backup.info")) ? "its backup.info cannot be read; cipher_type and cipher_pass must be those that it was created with" : message);
-  }
-  var owner = stanza.path("db").path(stanza.path("db").size() - 1).path("system-id").asText();
-  return present.filter(state -> !owner.isEmpty() && state.system().isPresent() && !mayBeUnused)
-   .filter(state -> Stream.concat(state.system().stream(), state.former().stream()).noneMatch(system -> system.toString().equals(owner)))
-   .map(state -> "it belongs to another cluster named %s (system identifier %s); choose another path".formatted(state.name(), owner));
- } catch (JsonProcessingException unreadable) { return Optional.of("pgbackrest info did not print JSON"); }
-}
+    /** @param mayBeUnused a directory on a standby may date from before several major upgrades */
+    private Optional<String> obstacleIn(String info, boolean mayBeUnused) {
+        try {
+            var stanza = JSON.readTree(info).path(0);
+            var status = stanza.path("repo").path(0).path("status");
+            if (status.path("code").asInt() == UNREADABLE) {
+                var message = status.path("message").asText();
+                return Optional.of(
+                        isUndecipherable(message)
+                                ? "its backup.info cannot be read; cipher_type and cipher_pass must be those that it was created with"
+                                : message);
+            }
+            var owner = stanza.path("db")
+                    .path(stanza.path("db").size() - 1)
+                    .path("system-id")
+                    .asText();
+            return present.filter(state -> !owner.isEmpty() && state.system().isPresent() && !mayBeUnused)
+                    .filter(state -> Stream.concat(state.system().stream(), state.former().stream())
+                            .noneMatch(system -> system.toString().equals(owner)))
+                    .map(state -> "it belongs to another cluster named %s (system identifier %s); choose another path"
+                            .formatted(state.name(), owner));
+        } catch (JsonProcessingException unreadable) {
+            return Optional.of("pgbackrest info did not print JSON");
+        }
+    }
 
-/** One short line, without the dump of an HTTP exchange and without secrets. */
-private String shown(String message, int repository) {
- var text = message.replaceFirst("(?s):?\\s*\\*\\*\\* .*", "");
- for (var secret : BackrestOptions.secrets(secrets, repository).entrySet()) {
-  // pgBackRest quotes a malformed key but never a passphrase, and Pigsty's is "pgBackRest".
-  if (!secret.getKey().equals("cipher-pass")) { text = text.replace(secret.getValue().value(), "***"); }
- }
- text = text.replaceAll("[\\s\\p{Cc}]+", " ").replaceFirst("^(P00 )?ERROR: \\[\\d+]: ", "").strip();
- return text.length() > LONGEST_REASON ? text.substring(0, LONGEST_REASON) + "..." : text;
-}
+    /** A failure of TLS is a CryptoError as well. */
+    private static boolean isUndecipherable(String message) {
+        return message.contains("backup.info")
+                && Stream.of("CryptoError", "FormatError").anyMatch(message::contains)
+                && Stream.of("certificate", "TLS").noneMatch(message::contains);
+    }
+
+    /** One short line, without the dump of an HTTP exchange and without secrets. */
+    private String shown(String message, int repository) {
+        var text = message.replaceFirst("(?s):?\\s*\\*\\*\\* .*", "");
+        for (var secret : BackrestOptions.secrets(secrets, repository).entrySet()) {
+            // pgBackRest quotes a malformed key but never a passphrase, and Pigsty's is "pgBackRest".
+            if (!secret.getKey().equals("cipher-pass")) {
+                text = text.replace(secret.getValue().value(), "***");
+            }
+        }
+        text = text.replaceAll("[\\s\\p{Cc}]+", " ")
+                .replaceFirst("^(P00 )?ERROR: \\[\\d+]: ", "")
+                .strip();
+        return text.length() > LONGEST_REASON ? text.substring(0, LONGEST_REASON) + "..." : text;
+    }
 }

@@ -1,29 +1,31 @@
 package io.matriarch.repository.internal;
 
-import java.util.concurrent.CompletionStage;
 import io.matriarch.node.NodeProfile;
-import java.util.Optional;
 import io.matriarch.protocol.agent.Secret;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
 /** Runs repository.sh on hosts, whether or not they have an agent. */
 @FunctionalInterface
 public interface RepositoryHosts {
 
-sealed interface Reply {
- /**
-  * @param version the output of {@code pgbackrest version}; empty where it is not installed
-  * @param info the JSON of {@code pgbackrest info}
-  * @param archives whether PostgreSQL there has an archive_command that does something
-  */
- record Tried(Optional<String> version, Optional<String> error, Optional<String> info, boolean archives) implements Reply {}
+    sealed interface Reply {
+        /**
+         * @param version the output of {@code pgbackrest version}; empty where it is not installed
+         * @param info the JSON of {@code pgbackrest info}
+         * @param archives whether PostgreSQL there has an archive_command that does something
+         */
+        record Tried(Optional<String> version, Optional<String> error, Optional<String> info, boolean archives)
+                implements Reply {}
 
- record Unreachable(String why) implements Reply {}
-}
+        record Unreachable(String why) implements Reply {}
+    }
 
-/**
- * Does not block, and completes within a minute.
- *
- * @param configuration of pgBackRest, with the repository as {@code repo1}
- * @param writes whether a file is put into a remote repository and deleted again
- */
-CompletionStage<Reply> probe(NodeProfile host, Secret configuration, boolean writes);
+    /**
+     * Does not block, and completes within a minute.
+     *
+     * @param configuration of pgBackRest, with the repository as {@code repo1}
+     * @param writes whether a file is put into a remote repository and deleted again
+     */
+    CompletionStage<Reply> probe(NodeProfile host, Secret configuration, boolean writes);
 }

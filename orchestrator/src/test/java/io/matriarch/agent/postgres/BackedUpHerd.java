@@ -1,74 +1,109 @@
 package io.matriarch.agent.postgres;
 
-import java.util.ArrayList;
-import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import java.io.IOException;
-import io.matriarch.inventory.Inventories;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.inventory.Inventories;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.runtime.Ticker;
-import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.TreeMap;
 
 /** Real servers with the backups of an inventory. The first is the primary, and has a table {@code t}. */
 record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
 
-static BackedUpHerd of(StoreServers stores, String... variables) {
- var declared = Inventories.orders(variables);
- var settings = ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(declared.spec().settings().around().backups()));
- var cluster = new BackedUpHerd(Herd.of(2, "", settings, new TreeMap<>(), declared.backupSecrets()), stores);
- try {
-  cluster.herd.bootstrap(1);
-  stores.run(cluster.files().command(cluster.primary().settings(), "stanza-create"));
-  cluster.primary().execute("CREATE TABLE t (i int)");
-  return cluster;
- } catch (RuntimeException | AssertionError failed) { cluster.herd.close(); throw failed; }
-}
+    static BackedUpHerd of(StoreServers stores, String... variables) {
+        var declared = Inventories.orders(variables);
+        var settings = ClusterSettings.defaults()
+                .withPeriphery(Periphery.NONE.withBackups(
+                        declared.spec().settings().around().backups()));
+        var cluster = new BackedUpHerd(Herd.of(2, "", settings, new TreeMap<>(), declared.backupSecrets()), stores);
+        try {
+            cluster.herd.bootstrap(1);
+            stores.run(cluster.files().command(cluster.primary().settings(), "stanza-create"));
+            cluster.primary().execute("CREATE TABLE t (i int)");
+            return cluster;
+        } catch (RuntimeException | AssertionError failed) {
+            cluster.herd.close();
+            throw failed;
+        }
+    }
 
-Herd.Animal primary() { return herd.member(1); }
+    Herd.Animal primary() {
+        return herd.member(1);
+    }
 
-BackrestFiles files() { return new BackrestFiles(primary().home()); }
+    BackrestFiles files() {
+        return new BackrestFiles(primary().home());
+    }
 
-PostgresServer.Outcome backup(BackupType type) { return new BackrestBackup(primary().home(), Herd.account(), Ticker.system()).take(primary().settings(), type, _ -> {}); }
+    PostgresServer.Outcome backup(BackupType type) {
+        return new BackrestBackup(primary().home(), Herd.account(), Ticker.system())
+                .take(primary().settings(), type, _ -> {});
+    }
 
-String backrest(int repository, String... words) {
- var command = new ArrayList<>(files().commandIn(repository, primary().settings(), words));
- command.add("--repo=" + repository);
- return stores.run(command);
-}
+    String backrest(int repository, String... words) {
+        var command = new ArrayList<>(files().commandIn(repository, primary().settings(), words));
+        command.add("--repo=" + repository);
+        return stores.run(command);
+    }
 
-/** Oldest first, as {@code pgbackrest info} has them. */
-JsonNode backups(int repository) throws IOException { return new ObjectMapper().readTree(backrest(repository, "--output=json", "info")).path(0).path("backup"); }
+    /** Oldest first, as {@code pgbackrest info} has them. */
+    JsonNode backups(int repository) throws IOException {
+        return new ObjectMapper()
+                .readTree(backrest(repository, "--output=json", "info"))
+                .path(0)
+                .path("backup");
+    }
 
-/** Adds a row, and returns the WAL segment that has it, closed. */
-String commitAndSwitch() { primary().execute("INSERT INTO t VALUES (1)"); return primary().query("SELECT pg_walfile_name(pg_switch_wal())"); }
+    /** Adds a row, and returns the WAL segment that has it, closed. */
+    String commitAndSwitch() {
+        primary().execute("INSERT INTO t VALUES (1)");
+        return primary().query("SELECT pg_walfile_name(pg_switch_wal())");
+    }
 
-void awaitArchived(int repository, String... segments) {
- Eventually.asserting(Herd.LIMIT, () -> {
-  var names = backrest(repository, "--recurse", "repo-ls", "archive");
-  for (var segment : segments) { assertThat(names).containsPattern("(?m)" + segment + "-\\w{40}\\.\\w+$"); }
- });
-}
+    void awaitArchived(int repository, String... segments) {
+        Eventually.asserting(Herd.LIMIT, () -> {
+            var names = backrest(repository, "--recurse", "repo-ls", "archive");
+            for (var segment : segments) {
+                assertThat(names).containsPattern("(?m)" + segment + "-\\w{40}\\.\\w+$");
+            }
+        });
+    }
 
-void awaitNoBacklog() { Eventually.asserting(Herd.LIMIT, () -> assertThat(primary().query("SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")).isEqualTo("0")); }
+    void awaitNoBacklog() {
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(primary()
+                                .query("SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"))
+                        .isEqualTo("0"));
+    }
 
-/** Replaces the primary's data by what the repository has, and counts the rows of {@code t}. */
-String rowsAfterRestore() {
- var operation = new OperationId("restore");
- Herd.assertDone(new Backrest(primary().home(), Herd.account(), Ticker.system()).restore(primary().settings(), operation, Restoration.to(new RecoveryTarget.EndOfWal()), _ -> {}));
- Herd.assertDone(primary().server().stop(Herd.LIMIT));
- Herd.assertDone(primary().server().takeRestored(operation));
- Herd.assertDone(primary().server().startPrimary());
- Herd.awaitState(primary(), ServerState.RUNNING);
- return primary().query("SELECT count(*) FROM t");
-}
+    /** Replaces the primary's data by what the repository has, and counts the rows of {@code t}. */
+    String rowsAfterRestore() {
+        var operation = new OperationId("restore");
+        Herd.assertDone(new Backrest(primary().home(), Herd.account(), Ticker.system())
+                .restore(primary().settings(), operation, Restoration.to(new RecoveryTarget.EndOfWal()), _ -> {}));
+        Herd.assertDone(primary().server().stop(Herd.LIMIT));
+        Herd.assertDone(primary().server().takeRestored(operation));
+        Herd.assertDone(primary().server().startPrimary());
+        Herd.awaitState(primary(), ServerState.RUNNING);
+        return primary().query("SELECT count(*) FROM t");
+    }
 
-@Override public void close() throws IOException { primary().server().kill(); new AsyncArchiver(primary().home()).kill(); herd.close(); }
+    @Override
+    public void close() throws IOException {
+        primary().server().kill();
+        new AsyncArchiver(primary().home()).kill();
+        herd.close();
+    }
 }

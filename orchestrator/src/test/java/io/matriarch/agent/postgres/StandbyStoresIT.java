@@ -1,61 +1,84 @@
 package io.matriarch.agent.postgres;
 
-import org.junit.jupiter.api.AfterEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.postgres.internal.BackrestServer;
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.BackupType;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.util.List;
-import io.matriarch.protocol.agent.Secret;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Backups whose files come from a standby, through pgBackRest's TLS server. */
 final class StandbyStoresIT {
 
-private final int port = StoreServers.freePort();
-private final StoreServers stores = new StoreServers();
+    private final int port = StoreServers.freePort();
+    private final StoreServers stores = new StoreServers();
 
-StandbyStoresIT() throws IOException {}
+    StandbyStoresIT() throws IOException {}
 
-@AfterEach void stopStores() throws IOException { stores.close(); }
+    @AfterEach
+    void stopStores() throws IOException {
+        stores.close();
+    }
 
-@Test void copiesASoundStandbyAndSaysWhyItCopiesThePrimaryInstead() throws Exception {
- try (var cluster = BackedUpHerd.of(stores, "pgbackrest_repo: { local: { block: y } }", "pgbackrest_backup_standby: true", "pgbackrest_server_port: " + port)) {
-  var standby = cluster.herd().member(2);
-  serve(cluster.primary(), "ours");
-  assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "no undelayed standby streams");
+    @Test
+    void copiesASoundStandbyAndSaysWhyItCopiesThePrimaryInstead() throws Exception {
+        try (var cluster = BackedUpHerd.of(
+                stores,
+                "pgbackrest_repo: { local: { block: y } }",
+                "pgbackrest_backup_standby: true",
+                "pgbackrest_server_port: " + port)) {
+            var standby = cluster.herd().member(2);
+            serve(cluster.primary(), "ours");
+            assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "no undelayed standby streams");
 
-  cluster.herd().join(2, 1);
-  var foreign = serve(standby, "another cluster's");
-  assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "certificate");
-  assertThat(foreign.destroyForcibly().waitFor(Herd.LIMIT)).isTrue();
+            cluster.herd().join(2, 1);
+            var foreign = serve(standby, "another cluster's");
+            assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "certificate");
+            assertThat(foreign.destroyForcibly().waitFor(Herd.LIMIT)).isTrue();
 
-  serve(standby, "ours");
-  var damage = Files.createFile(standby.home().directory().resolve("page-damage"));
-  assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "pg-herd-2: it has damaged pages");
+            serve(standby, "ours");
+            var damage = Files.createFile(standby.home().directory().resolve("page-damage"));
+            assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "pg-herd-2: it has damaged pages");
 
-  Files.delete(damage);
-  cluster.commitAndSwitch();
-  assertThat(annotations(cluster)).isEqualTo("{\"instance\":\"pg-herd-2\"}");
-  assertThat(cluster.primary().home().logs().resolve("pg-herd-backup.log")).content().contains("replay on the standby reached");
-  assertThat(cluster.rowsAfterRestore()).isEqualTo("1");
- }
-}
+            Files.delete(damage);
+            cluster.commitAndSwitch();
+            assertThat(annotations(cluster)).isEqualTo("{\"instance\":\"pg-herd-2\"}");
+            assertThat(cluster.primary().home().logs().resolve("pg-herd-backup.log"))
+                    .content()
+                    .contains("replay on the standby reached");
+            assertThat(cluster.rowsAfterRestore()).isEqualTo("1");
+        }
+    }
 
-private static String annotations(BackedUpHerd cluster) throws IOException {
- Herd.assertDone(cluster.backup(BackupType.INCR));
- var all = cluster.backups(1);
- return all.path(all.size() - 1).path("annotation").toString();
-}
+    private static String annotations(BackedUpHerd cluster) throws IOException {
+        Herd.assertDone(cluster.backup(BackupType.INCR));
+        var all = cluster.backups(1);
+        return all.path(all.size() - 1).path("annotation").toString();
+    }
 
-private Process serve(Herd.Animal member, String secret) throws IOException {
- var settings = member.settings();
- var directory = member.home().directory().resolve(BackrestServer.NAME);
- var files = new ServerFiles(Herd.account());
- files.directory(directory);
- for (var file : BackrestServer.files(member.home().directory(), settings.instance().cluster(), settings.address(), port, List.of(new Secret(secret))).entrySet()) { files.configure(directory.resolve(file.getKey()), file.getValue()); }
- return stores.start(new InetSocketAddress(InetAddress.ofLiteral(settings.address().value()), port), directory, BackrestServer.COMMAND);
-}
+    private Process serve(Herd.Animal member, String secret) throws IOException {
+        var settings = member.settings();
+        var directory = member.home().directory().resolve(BackrestServer.NAME);
+        var files = new ServerFiles(Herd.account());
+        files.directory(directory);
+        for (var file : BackrestServer.files(
+                        member.home().directory(),
+                        settings.instance().cluster(),
+                        settings.address(),
+                        port,
+                        List.of(new Secret(secret)))
+                .entrySet()) {
+            files.configure(directory.resolve(file.getKey()), file.getValue());
+        }
+        return stores.start(
+                new InetSocketAddress(InetAddress.ofLiteral(settings.address().value()), port),
+                directory,
+                BackrestServer.COMMAND);
+    }
 }

@@ -27,9 +27,11 @@ public final class SecretNames {
     }
 
     /** Another secret of its backups, such as {@code repo2-azure-key}. */
-public static String backup(String name) { return "backup/" + name; }
+    public static String backup(String name) {
+        return "backup/" + name;
+    }
 
-/** The password of a role. */
+    /** The password of a role. */
     public static String of(RoleName role) {
         return "role/" + role.value();
     }

@@ -1,10 +1,10 @@
 package io.matriarch.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.Optional;
 
 /**
  * What opens a repository of backups.
@@ -15,7 +15,8 @@ import java.util.Optional;
  */
 public record BackupSecrets(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Secret> access,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Secret> cipher, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> more) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Secret> cipher,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> more) {
 
     /** The name of the secret by which members authenticate each other for a backup from a standby. */
     public static final String SERVER_KEY = "server-key";
@@ -23,9 +24,15 @@ public record BackupSecrets(
     /** Of a repository that is open to the node's own account. */
     public static final BackupSecrets NONE = new BackupSecrets(Optional.empty(), Optional.empty());
 
-public BackupSecrets { more = more.filter(some -> !some.isEmpty()).map(some -> Collections.unmodifiableSortedMap(new TreeMap<>(some))); }
+    public BackupSecrets {
+        more = more.filter(some -> !some.isEmpty()).map(some -> Collections.unmodifiableSortedMap(new TreeMap<>(some)));
+    }
 
-public BackupSecrets(Optional<Secret> access, Optional<Secret> cipher) { this(access, cipher, Optional.empty()); }
+    public BackupSecrets(Optional<Secret> access, Optional<Secret> cipher) {
+        this(access, cipher, Optional.empty());
+    }
 
-public SortedMap<String, Secret> byName() { return more.orElseGet(Collections::emptySortedMap); }
+    public SortedMap<String, Secret> byName() {
+        return more.orElseGet(Collections::emptySortedMap);
+    }
 }

@@ -1,12 +1,13 @@
 package io.matriarch.protocol.spec;
 
-import java.util.Collections;
-import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
 /**
  * The optional settings of a {@link BackupSpec}. Options have pgBackRest's names, those of a repository without {@code repoN-}. The values of
  * an option that is given several times are separated by line feeds.
@@ -19,13 +20,20 @@ import java.util.TreeMap;
  *     the secret store
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record BackupOptions(Optional<Duration> archiveTimeout, DrillSpec drills, SortedMap<String, String> global, SortedMap<String, String> repository, SortedMap<String, String> second, SortedMap<String, Integer> secretRevisions) {
+public record BackupOptions(
+        Optional<Duration> archiveTimeout,
+        DrillSpec drills,
+        SortedMap<String, String> global,
+        SortedMap<String, String> repository,
+        SortedMap<String, String> second,
+        SortedMap<String, Integer> secretRevisions) {
 
     public static final Duration DEFAULT_ARCHIVE_TIMEOUT = Duration.ofMinutes(5);
 
-public static final int DEFAULT_SERVER_PORT = 8432;
+    public static final int DEFAULT_SERVER_PORT = 8432;
 
-    public static final BackupOptions NONE = new BackupOptions(Optional.empty(), DrillSpec.NONE, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    public static final BackupOptions NONE = new BackupOptions(
+            Optional.empty(), DrillSpec.NONE, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
     public BackupOptions {
         global = Collections.unmodifiableSortedMap(new TreeMap<>(global));
@@ -36,7 +44,13 @@ public static final int DEFAULT_SERVER_PORT = 8432;
 
     /** The default is stored as absent, so that declaring it changes nothing. */
     public BackupOptions withArchiveTimeout(Duration timeout) {
-        return new BackupOptions(Optional.of(timeout).filter(other -> !other.equals(DEFAULT_ARCHIVE_TIMEOUT)), drills, global, repository, second, secretRevisions);
+        return new BackupOptions(
+                Optional.of(timeout).filter(other -> !other.equals(DEFAULT_ARCHIVE_TIMEOUT)),
+                drills,
+                global,
+                repository,
+                second,
+                secretRevisions);
     }
 
     public BackupOptions withDrills(DrillSpec other) {
@@ -59,13 +73,19 @@ public static final int DEFAULT_SERVER_PORT = 8432;
         return new BackupOptions(archiveTimeout, drills, global, repository, second, new TreeMap<>(other));
     }
 
-/** The port of pgBackRest's TLS server on each member; empty unless backups are taken from a standby. */
-public Optional<Integer> standbyPort() {
- return "y".equals(global.get("backup-standby")) ? Optional.of(number("tls-server-port").orElse(DEFAULT_SERVER_PORT)) : Optional.empty();
-}
+    /** The port of pgBackRest's TLS server on each member; empty unless backups are taken from a standby. */
+    public Optional<Integer> standbyPort() {
+        return "y".equals(global.get("backup-standby"))
+                ? Optional.of(number("tls-server-port").orElse(DEFAULT_SERVER_PORT))
+                : Optional.empty();
+    }
 
-/** Of a backup or a restore; empty where the host's cores decide. */
-public Optional<Integer> processes() { return number("process-max"); }
+    /** Of a backup or a restore; empty where the host's cores decide. */
+    public Optional<Integer> processes() {
+        return number("process-max");
+    }
 
-private Optional<Integer> number(String option) { return Optional.ofNullable(global.get(option)).map(Integer::valueOf); }
+    private Optional<Integer> number(String option) {
+        return Optional.ofNullable(global.get(option)).map(Integer::valueOf);
+    }
 }

@@ -1,9 +1,9 @@
 package io.matriarch.protocol.spec;
 
-import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -39,7 +39,15 @@ public record BackupSpec(
     }
 
     /** With {@link BackupOptions#NONE}. */
-    public BackupSpec(Optional<String> directory, int retainedFull, boolean retainedByDays, Optional<BackupSchedule> schedule, Optional<S3Spec> s3, Optional<BundleSpec> bundles, Optional<Integer> cipherRevision, Optional<Boolean> first) {
+    public BackupSpec(
+            Optional<String> directory,
+            int retainedFull,
+            boolean retainedByDays,
+            Optional<BackupSchedule> schedule,
+            Optional<S3Spec> s3,
+            Optional<BundleSpec> bundles,
+            Optional<Integer> cipherRevision,
+            Optional<Boolean> first) {
         this(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, first, Optional.empty());
     }
 
@@ -59,7 +67,15 @@ public record BackupSpec(
     /** The same in a bucket. */
     public BackupSpec in(S3Spec bucket) {
         return new BackupSpec(
-                directory, retainedFull, retainedByDays, schedule, Optional.of(bucket), bundles, cipherRevision, first, more);
+                directory,
+                retainedFull,
+                retainedByDays,
+                schedule,
+                Optional.of(bucket),
+                bundles,
+                cipherRevision,
+                first,
+                more);
     }
 
     /** The same, taken by itself at these times. */
@@ -69,7 +85,8 @@ public record BackupSpec(
 
     /** The same, with or without a first one that is taken by itself. */
     public BackupSpec withFirst(Optional<Boolean> other) {
-        return new BackupSpec(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, other, more);
+        return new BackupSpec(
+                directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, other, more);
     }
 
     /** The same, whose secrets were changed so often; what needs none has no revision. */
@@ -81,7 +98,9 @@ public record BackupSpec(
                 schedule,
                 s3.map(bucket -> bucket.withSecretRevision(ofAccess)),
                 bundles,
-                cipherRevision.map(_ -> ofCipher), first, more);
+                cipherRevision.map(_ -> ofCipher),
+                first,
+                more);
     }
 
     /** Whether the first is taken without being asked for. */
@@ -90,7 +109,16 @@ public record BackupSpec(
     }
 
     public BackupSpec with(BackupOptions options) {
-        return new BackupSpec(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, first, Optional.of(options));
+        return new BackupSpec(
+                directory,
+                retainedFull,
+                retainedByDays,
+                schedule,
+                s3,
+                bundles,
+                cipherRevision,
+                first,
+                Optional.of(options));
     }
 
     public BackupOptions options() {
