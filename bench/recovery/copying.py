@@ -22,7 +22,8 @@ AUTOMATIC_BACKUP_S = 35
 def pgbackrest(cluster: Cluster, *arguments: str) -> None:
     lab = cluster.hosts.directory
     common = ["--no-config", f"--stanza={NAME}", f"--repo1-path={lab}/backups", f"--lock-path={lab}/by-hand.lock"]
-    cluster.call(cluster.hosts.on("1", "pgbackrest", *common, "--log-level-file=off", *arguments))
+    spool = f"PGBACKREST_SPOOL_PATH={lab}/by-hand.spool"  # an argument would be copied into restore_command
+    cluster.call(cluster.hosts.on("1", "env", spool, "pgbackrest", *common, "--log-level-file=off", *arguments))
 
 
 def against_best(
@@ -74,9 +75,8 @@ def restore_by_hand(cluster: Cluster, settings: str) -> float:
     psql = hosts.on("1", str(hosts.pg_bin / "psql"), "-h", str(data), "-U", "postgres", "-XAtc")
 
     def work() -> None:
-        target = [f"--pg1-path={data}", f"--spool-path={data}.spool", "--archive-mode=off"]
-        pgbackrest(cluster, *target, settings, "restore")
-        cluster.call([*pg_ctl, "-l", f"{data}.log", "-o", f"-c listen_addresses= -k {data}", "start"])
+        pgbackrest(cluster, f"--pg1-path={data}", "--archive-mode=off", settings, "restore")
+        cluster.call([*pg_ctl, "-o", f"-c listen_addresses= -k {data}", "start"])
         if not wait_until(lambda: cluster.call([*psql, "SELECT pg_is_in_recovery()"]).strip() == "f", TIMEOUT_S, 0):
             raise LabError("the recovery by hand did not end")
 

@@ -14,6 +14,7 @@ import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -162,7 +163,7 @@ public record SettingDifference(String field, String present, String declared) {
         return options;
     }
 
-    private static String place(SortedMap<String, String> options) {
+    private static String place(Map<String, String> options) {
         return Stream.of("s3-bucket", "azure-container", "gcs-bucket", "sftp-host")
                         .filter(options::containsKey)
                         .map(name -> options.get("type") + "://" + options.get(name))

@@ -16,7 +16,12 @@ backrest() {
 }
 # Later versions print an error in the options to stdout.
 fail() { # EXIT_CODE
-    if [ "$1" -eq 124 ]; then echo "error no answer within 15 s"; else printf 'error %s\n' "$(cat errors output | head -n 3 | tr '\n' ' ')"; fi
+    if [ "$1" -eq 124 ]; then
+        store=$(sed -En 's/^repo1-.*-(endpoint|host)=//p' config | tail -n 1)
+        printf 'error %s did not answer within 15 s\n' "${store:-the store}"
+    else
+        printf 'error %s\n' "$(cat errors output | head -n 3 | tr '\n' ' ')"
+    fi
     exit 0
 }
 parameter() { # NAME

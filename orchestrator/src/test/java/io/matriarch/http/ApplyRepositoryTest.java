@@ -21,7 +21,7 @@ final class ApplyRepositoryTest {
               hosts: { 10.0.0.1: { pg_seq: 1, pg_role: primary }, 10.0.0.2: { pg_seq: 2, pg_role: replica } }
               vars:
                 pg_cluster: pg-test
-                pgbackrest_repo: { local: { type: azure, azure_account: a, azure_container: c, azure_key: %s, block: y } }
+                pgbackrest_repo: { local: { type: azure, azure_account: a, azure_container: c, azure_key: KEY, block: y } }
         """;
 
     private static TestApi.Reply apply(TestApi api, String key) throws Exception {
@@ -30,7 +30,7 @@ final class ApplyRepositoryTest {
                 new ObjectMapper()
                         .createObjectNode()
                         .put("file", "test.yml")
-                        .put("text", INVENTORY.formatted(key))
+                        .put("text", INVENTORY.replace("KEY", key))
                         .toString());
     }
 

@@ -63,7 +63,7 @@ class UnsaidBackupsTest {
             strings = {
                 "pgbackrest_enabled: false",
                 "pgbackrest_method: local",
-                "pgbackrest_method: minio",
+                "pg_archive_timeout: 60",
                 "pg_crontab: ['0 1 * * 1 pg-backup full']"
             })
     void whatIsSaidCounts(String line) {
