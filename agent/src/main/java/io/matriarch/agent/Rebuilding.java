@@ -80,7 +80,8 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                         Optional.empty(), Optional.of("the old directory is moved aside and kept")));
             case DataDirectory.Present _
             when Following.hasReplacedSystem(turn) ->
-                Optional.of(new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
+                Optional.of(new WalStorage.Discard.Known(
+                        Optional.empty(), Optional.of("the restore has given up all data of that version")));
             case DataDirectory.Present _ -> turn.server.storage().rebuild().discard;
         };
         if (known.isEmpty()) {

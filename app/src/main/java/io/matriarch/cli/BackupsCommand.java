@@ -6,6 +6,7 @@ import io.matriarch.http.wire.internal.RecoveryBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -116,8 +117,8 @@ final class BackupsCommand extends ClientCommand {
         var table = new Table("RESTORABLE FROM", "UNTIL", "TIMELINE", "VERSION", "FOUND ON", "REPOSITORY");
         recovery.ranges()
                 .forEach(range -> table.add(
-                        range.from().toString(),
-                        range.until().toString(),
+                        range.from().truncatedTo(ChronoUnit.SECONDS).toString(),
+                        range.until().truncatedTo(ChronoUnit.SECONDS).toString(),
                         Integer.toString(range.timeline()),
                         Integer.toString(range.majorVersion()),
                         range.instance(),

@@ -110,7 +110,8 @@ final class BackupsSystemIT {
         assertThat(cluster.succeeds("risk", NAME)).contains("page-damage");
         var from = cluster.nextEvent();
         cluster.succeeds("reinit", NAME, host.toString());
-        cluster.await("the repair", () -> cluster.hasEvent(from, "no longer has damaged pages"));
+        cluster.await("the repair", () -> cluster.hasEvent(from, "page-damage-changed"));
+        assertThat(cluster.succeeds("risk", NAME)).doesNotContain("page-damage");
     }
 
     /** From 14 to 15, because Debian 12's pgBackRest knows no later version. */

@@ -1,7 +1,7 @@
 package io.matriarch.cluster;
 
-import io.matriarch.failover.NodeView;
 import io.matriarch.calendar.Crontab;
+import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
@@ -40,7 +40,10 @@ final class BackupTimes {
             return Optional.empty();
         }
         var leader = state.leader().get();
-        var archive = seen.node(leader.instance()).word().flatMap(AgentReport::archive).filter(_ -> !hasDamagedBackups(seen.node(leader.instance())));
+        var archive = seen.node(leader.instance())
+                .word()
+                .flatMap(AgentReport::archive)
+                .filter(_ -> !hasDamagedBackups(seen.node(leader.instance())));
         return due(declared.get(), leader.since(), archive, last, ordered, now);
     }
 
@@ -78,6 +81,12 @@ final class BackupTimes {
         return goesOn ? Optional.empty() : Optional.of(BackupType.INCR);
     }
 
-/** Then the agent says when another one is of use. */
-private static boolean hasDamagedBackups(NodeView primary) { return primary.storage().integrityOrNone().archive().filter(health -> !health.damagedBackups().isEmpty()).isPresent(); }
+    /** Then the agent says when another one is of use. */
+    private static boolean hasDamagedBackups(NodeView primary) {
+        return primary.storage()
+                .integrityOrNone()
+                .archive()
+                .filter(health -> !health.damagedBackups().isEmpty())
+                .isPresent();
+    }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 final class DamagedPrimary {
 
     /** Each attempt that is aborted has interrupted the writes. */
-private static final Duration AGAIN = Duration.ofHours(6);
+    private static final Duration AGAIN = Duration.ofHours(6);
 
     private static final Duration SETTLED = Duration.ofMinutes(1);
 
@@ -29,8 +29,14 @@ private static final Duration AGAIN = Duration.ofHours(6);
         var wasPromotedDamaged = damage(state, leader.instance())
                 .filter(found -> found.at().isBefore(leader.since()))
                 .isPresent();
-        var wasTried = state.instance(leader.instance()).flatMap(primary -> primary.integrityOrNone().switchoverAt()).filter(at -> now.isBefore(at.plus(AGAIN))).isPresent();
-if (!wasPromotedDamaged || wasTried || state.paused() || now.isBefore(leader.since().plus(SETTLED))) {
+        var wasTried = state.instance(leader.instance())
+                .flatMap(primary -> primary.integrityOrNone().switchoverAt())
+                .filter(at -> now.isBefore(at.plus(AGAIN)))
+                .isPresent();
+        if (!wasPromotedDamaged
+                || wasTried
+                || state.paused()
+                || now.isBefore(leader.since().plus(SETTLED))) {
             return List.of();
         }
         var decision = OwnAccord.decide(

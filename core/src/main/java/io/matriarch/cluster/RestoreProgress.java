@@ -1,10 +1,8 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
-import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
@@ -13,6 +11,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.Restoration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +60,12 @@ final class RestoreProgress {
                         .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
     }
 
-
-
-/** For a backup of another major version. It is recorded with the promotion: if the candidate is lost before, the others still have the cluster's data. */
-static Optional<ClusterEvent> systemRestored(ClusterState state, LeadershipChange.Failover change, Instant now) {
-return change.restored().flatMap(Restoration::source).filter(source -> !state.system().equals(Optional.of(source.system()))).map(source -> new SystemRestored(change.operation(), change.to(), source.system(), source.majorVersion(), now)); }
+    /** For a backup of another major version. It is recorded with the promotion: if the candidate is lost before, the others still have the cluster's data. */
+    static Optional<ClusterEvent> systemRestored(ClusterState state, LeadershipChange.Failover change, Instant now) {
+        return change.restored()
+                .flatMap(Restoration::source)
+                .filter(source -> !state.system().equals(Optional.of(source.system())))
+                .map(source -> new SystemRestored(
+                        change.operation(), change.to(), source.system(), source.majorVersion(), now));
+    }
 }

@@ -1,9 +1,5 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.protocol.id.SystemIdentifier;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +12,7 @@ import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.PageDamageChanged;
 import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
@@ -27,6 +24,8 @@ import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.DrillSpec;
 import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +35,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damaged pages, gaps and jobs, as the orchestrator decides on them. */
 final class IntegrityDecisionsTest {
@@ -110,8 +110,19 @@ final class IntegrityDecisionsTest {
                 .asString()
                 .contains("pg-test-1 has damaged pages");
 
-scene.commanded(new ClusterCommand.Abort(Optional.empty(), false)).after(Duration.ofMinutes(2)).primaryAt(1, END).standbyAt(2, END).standbyAt(3, END);
-assertThat(DamagedPrimary.events(scene.state(), scene.state().leader().orElseThrow(), scene.seen(), scene.now(), context(scene).ids())).as("not again at once").isEmpty();
+        scene.commanded(new ClusterCommand.Abort(Optional.empty(), false))
+                .after(Duration.ofMinutes(2))
+                .primaryAt(1, END)
+                .standbyAt(2, END)
+                .standbyAt(3, END);
+        assertThat(DamagedPrimary.events(
+                        scene.state(),
+                        scene.state().leader().orElseThrow(),
+                        scene.seen(),
+                        scene.now(),
+                        context(scene).ids()))
+                .as("not again at once")
+                .isEmpty();
     }
 
     @Test
@@ -140,14 +151,23 @@ assertThat(DamagedPrimary.events(scene.state(), scene.state().leader().orElseThr
                 .contains("BACKUP_INCR", "a gap");
     }
 
-    @Test void aStandbyIsToldOfADamagedBackupOfItsFiles() {
-var backups = List.of(new ArchiveHealth.DamagedBackup("20260101-010000F", Optional.of("pg-test-3"), scene.now()));
-scene.withStorage(1, StorageReport.NONE.with(new IntegrityReport(Optional.empty(), Optional.of(new ArchiveHealth(List.of(), Optional.empty(), backups, Optional.empty())), List.of(), List.of())));
+    @Test
+    void aStandbyIsToldOfADamagedBackupOfItsFiles() {
+        var backups =
+                List.of(new ArchiveHealth.DamagedBackup("20260101-010000F", Optional.of("pg-test-3"), scene.now()));
+        scene.withStorage(
+                1,
+                StorageReport.NONE.with(new IntegrityReport(
+                        Optional.empty(),
+                        Optional.of(new ArchiveHealth(List.of(), Optional.empty(), backups, Optional.empty())),
+                        List.of(),
+                        List.of())));
 
-assertThat(orders(3).damagedBackups()).isEqualTo(backups);
-assertThat(orders(2)).isEqualTo(JobOrders.NONE); }
+        assertThat(orders(3).damagedBackups()).isEqualTo(backups);
+        assertThat(orders(2)).isEqualTo(JobOrders.NONE);
+    }
 
-@Test
+    @Test
     void drillsAlternateButAFailedOneIsRepeated() {
         var oldest = new ArrayList<Boolean>();
         for (var result : List.of(PASSED, JobResult.failed(Duration.ZERO, "wrong key"), PASSED, PASSED)) {
@@ -214,19 +234,44 @@ assertThat(orders(2)).isEqualTo(JobOrders.NONE); }
         assertThat(orders(1).run()).isEmpty();
     }
 
-    @ParameterizedTest @ValueSource(booleans = {false, true})
-void aRestoreChangesTheMajorVersionOnlyIfItsCandidateIsSeenToRun(boolean isLost) {
-var old = Optional.of(new SystemIdentifier("14"));
-var present = scene.state().system();
-scene.commanded(new ClusterCommand.Restore(Optional.of(instance(2)), new Restoration(new RecoveryTarget.EndOfBackup(), Optional.empty(), Optional.empty(), false, old.map(system -> new Restoration.Source(system, 14)))));
-scene.workEnded(2, scene.state().instance(instance(2)).orElseThrow().task().orElseThrow().operation(), Optional.empty()).react().stopped(1, END).leaderKeyHeldBy(2);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoreChangesTheMajorVersionOnlyIfItsCandidateIsSeenToRun(boolean isLost) {
+        var old = Optional.of(new SystemIdentifier("14"));
+        var present = scene.state().system();
+        scene.commanded(new ClusterCommand.Restore(
+                Optional.of(instance(2)),
+                new Restoration(
+                        new RecoveryTarget.EndOfBackup(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        old.map(system -> new Restoration.Source(system, 14)))));
+        scene.workEnded(
+                        2,
+                        scene.state()
+                                .instance(instance(2))
+                                .orElseThrow()
+                                .task()
+                                .orElseThrow()
+                                .operation(),
+                        Optional.empty())
+                .react()
+                .stopped(1, END)
+                .leaderKeyHeldBy(2);
 
-(isLost ? scene.hostVanishes(2).leaseRunsOut().after(Duration.ofMinutes(3)) : scene.primaryAt(2, END)).react();
+        (isLost ? scene.hostVanishes(2).leaseRunsOut().after(Duration.ofMinutes(3)) : scene.primaryAt(2, END)).react();
 
-assertThat(scene.state().system()).isEqualTo(isLost ? present : old);
-assertThat(scene.state().instance(instance(isLost ? 2 : 1)).orElseThrow().integrityOrNone().outdatedSystem()).isEqualTo(isLost ? old : present); }
+        assertThat(scene.state().system()).isEqualTo(isLost ? present : old);
+        assertThat(scene.state()
+                        .instance(instance(isLost ? 2 : 1))
+                        .orElseThrow()
+                        .integrityOrNone()
+                        .outdatedSystem())
+                .isEqualTo(isLost ? old : present);
+    }
 
-private void start(SideJob.Work work) {
+    private void start(SideJob.Work work) {
         scene.commanded(new ClusterCommand.StartJob(work, Optional.empty(), false));
     }
 

@@ -141,7 +141,8 @@ public record DecisionReport(
                 .findFirst();
         if (verdict.verdict() != CandidateVerdict.Verdict.ELIGIBLE
                 || chosen.flatMap(CandidateVerdict::lagBytes).isEmpty()
-                || verdict.reason().contains("damaged pages") || verdict.lagBytes().isEmpty()) {
+                || verdict.reason().contains("damaged pages")
+                || verdict.lagBytes().isEmpty()) {
             return verdict.reason();
         }
         var behind = verdict.lagBytes().get() - chosen.get().lagBytes().get();

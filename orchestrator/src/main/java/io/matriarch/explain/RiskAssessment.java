@@ -197,7 +197,10 @@ public final class RiskAssessment {
                 .filter(verdict -> verdict.lagBytes()
                         .filter(own -> own - lag.orElseThrow() <= IN_TRANSIT_BYTES)
                         .isPresent())
-                .filter(verdict -> state.instance(verdict.instance()).flatMap(member -> member.integrityOrNone().pageDamage()).isEmpty()).map(verdict -> verdict.instance().value())
+                .filter(verdict -> state.instance(verdict.instance())
+                        .flatMap(member -> member.integrityOrNone().pageDamage())
+                        .isEmpty())
+                .map(verdict -> verdict.instance().value())
                 .toList();
     }
 }

@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converging on an inventory: read it whole or refuse it whole, plan, command each cluster. */
 final class ApplyResource {
@@ -208,7 +209,10 @@ final class ApplyResource {
                 .forEach(state -> managed.put(state.name(), state));
         var checks = new ArrayList<RepositoryCheck>();
         declared.clusters().forEach((name, cluster) -> {
-            var secretsChange = draft.passwords().getOrDefault(name, List.of()).contains(DeclaredSecrets.REPOSITORY);
+            var owners = draft.passwords().getOrDefault(name, List.of());
+            var newSecrets = Stream.of(1, 2)
+                    .filter(number -> owners.contains(DeclaredSecrets.REPOSITORIES.get(number - 1)))
+                    .toList();
             cluster.spec()
                     .settings()
                     .around()
@@ -218,7 +222,7 @@ final class ApplyResource {
                             backups,
                             cluster.backupSecrets(),
                             Optional.ofNullable(managed.get(name)),
-                            secretsChange)));
+                            newSecrets)));
         });
         return repositories.get().run(declared.file(), checks, !dryRun).thenApply(verdicts -> {
             var errors = verdicts.values().stream()

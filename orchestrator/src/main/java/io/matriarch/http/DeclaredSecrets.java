@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -38,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /** The secrets of an inventory: into a revision that takes effect only if the cluster accepts the command that names it. */
 final class DeclaredSecrets {
 
-    /** How {@link #changed} names the owner of the secrets of backups. */
-    static final String REPOSITORY = "the backup repository";
+    /** How {@link #changed} names the owners of the secrets of repository 1 and 2. */
+    static final List<String> REPOSITORIES = List.of("the backup repository", "the second backup repository");
 
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredSecrets.class);
 
@@ -77,9 +78,11 @@ final class DeclaredSecrets {
         declared.passwords().keySet().stream()
                 .filter(role -> changed.contains(SecretNames.of(role)))
                 .forEach(role -> owners.add(role.value()));
-        if (changed.stream().anyMatch(name -> name.startsWith(SecretNames.backup("")))) {
-            owners.add(REPOSITORY);
-        }
+        changed.stream()
+                .filter(name -> name.startsWith(SecretNames.backup("")))
+                .map(name -> REPOSITORIES.get(name.startsWith(SecretNames.backup(BackrestOptions.prefix(2))) ? 1 : 0))
+                .distinct()
+                .forEach(owners::add);
         if (changed.contains(SecretNames.REST_API)) {
             owners.add("the REST API");
         }

@@ -14,8 +14,10 @@ import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -162,7 +164,7 @@ public record SettingDifference(String field, String present, String declared) {
         return options;
     }
 
-    private static String place(SortedMap<String, String> options) {
+    private static String place(Map<String, String> options) {
         return Stream.of("s3-bucket", "azure-container", "gcs-bucket", "sftp-host")
                         .filter(options::containsKey)
                         .map(name -> options.get("type") + "://" + options.get(name))
@@ -171,12 +173,15 @@ public record SettingDifference(String field, String present, String declared) {
     }
 
     private static String shown(BackupSpec backups) {
-        return "%s%s, %d %s%s"
+        var passed = new TreeMap<>(backups.options().repository());
+        passed.keySet().removeIf(name -> !name.matches("block|retention-(archive|diff|history)"));
+        return "%s%s, %d %s%s%s"
                 .formatted(
                         place(BackrestOptions.repository(backups, 1)),
                         backups.cipherRevision().isPresent() ? ", encrypted" : "",
                         backups.retainedFull(),
                         backups.retainedByDays() ? "days" : "full",
+                        passed.entrySet().stream().map(", %s"::formatted).collect(Collectors.joining()),
                         backups.schedule().stream()
                                 .flatMap(schedule -> schedule.entries().stream())
                                 .map(entry -> ", " + entry.type().word() + " at " + entry.times())

@@ -294,11 +294,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     }
 
     private <T> void ask(Questions<T> questions, ActorRef<T> replyTo, LongFunction<ToAgent> question) {
-        var number = questions.add(replyTo);
+
         if (state instanceof State.Attached attached) {
-            attached.link().send(question.apply(number));
+            attached.link().send(question.apply(questions.add(replyTo)));
         } else {
-            questions.giveUp();
+            replyTo.tell(questions.unanswered());
         }
     }
 

@@ -35,4 +35,8 @@ final class Questions<T> {
         waiting.values().forEach(replyTo -> replyTo.tell(unanswered));
         waiting.clear();
     }
+
+    T unanswered() {
+        return unanswered;
+    }
 }

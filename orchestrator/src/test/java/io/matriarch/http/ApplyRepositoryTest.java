@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.repository.internal.RepositoryHosts;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,7 @@ final class ApplyRepositoryTest {
               hosts: { 10.0.0.1: { pg_seq: 1, pg_role: primary }, 10.0.0.2: { pg_seq: 2, pg_role: replica } }
               vars:
                 pg_cluster: pg-test
-                pgbackrest_repo: { local: { type: azure, azure_account: a, azure_container: c, azure_key: %s, block: y } }
+                pgbackrest_repo: { local: { type: azure, azure_account: a, azure_container: c, azure_key: KEY, block: y } }
         """;
 
     private static TestApi.Reply apply(TestApi api, String key) throws Exception {
@@ -28,7 +30,7 @@ final class ApplyRepositoryTest {
                 new ObjectMapper()
                         .createObjectNode()
                         .put("file", "test.yml")
-                        .put("text", INVENTORY.formatted(key))
+                        .put("text", INVENTORY.replace("KEY", key))
                         .toString());
     }
 
@@ -60,6 +62,11 @@ final class ApplyRepositoryTest {
     @Test
     void keepsARepositoryUntilItsChangeHasBeenTried() throws Exception {
         try (var api = TestApi.start()) {
+            api.clusters.react((cluster, command) -> api.clusters.accepted(
+                    cluster,
+                    null,
+                    new ClusterReconfigured(
+                            ((ClusterCommand.Apply) command).spec().settings(), TestApi.START)));
             api.repository = tried("2.45", "", "[{\"db\":[{\"system-id\":7268616322854375442}]}]");
             assertThat(apply(api, "hunter2").response().body())
                     .contains("replace the present archive_command", "block is ignored");

@@ -1,10 +1,10 @@
 package io.matriarch.http;
 
-import io.matriarch.protocol.id.SystemIdentifier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
@@ -41,7 +41,9 @@ final class RestoreResourceTest {
                                     new RecoveryTarget.Moment(target),
                                     Optional.of("20260102-010000F"),
                                     Optional.of(new Timeline(1)),
-                                    false, Optional.of(new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)))));
+                                    false,
+                                    Optional.of(
+                                            new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)))));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs pg_amcheck on all databases of a server, and tells damage from errors that say nothing about the data. */
 record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean isInUse) {
@@ -25,16 +25,17 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
     private static final Pattern ERROR = Pattern.compile(":\\s+(?:ERROR|FATAL):\\s+([0-9A-Z]{5}): (.*)");
 
     /** An undefined name in the function of an index, which pg_amcheck calls with an empty search_path. */
-private static final Pattern UNDEFINED_NAME = Pattern.compile("(?m)^btree index .*\\n\\s+ERROR:\\s+42(883|P01|704):");
+    private static final Pattern UNDEFINED_NAME =
+            Pattern.compile("(?m)^btree index .*\\n\\s+ERROR:\\s+42(883|P01|704):");
 
-/** data_corrupted, index_corrupted, io_error and undefined_file. */
+    /** data_corrupted, index_corrupted, io_error and undefined_file. */
     private static final List<String> DAMAGE = List.of("XX001", "XX002", "58030", "58P01");
 
     /** @param unchecked the relations at which it was stopped for another reason, such as a recovery conflict */
     record Report(List<String> damage, List<String> unchecked) {
 
         /** @param isInUse whether relations may have been dropped meanwhile */
-static Report parse(String output, boolean isInUse) {
+        static Report parse(String output, boolean isInUse) {
             var report = new Report(new ArrayList<>(), new ArrayList<>());
             for (var entry : output.split("(?m)^(?=heap table \"|btree index \")", -1)) {
                 var text = entry.lines().limit(2).map(String::strip).collect(Collectors.joining(" "));
@@ -55,11 +56,13 @@ static Report parse(String output, boolean isInUse) {
 
     /** @throws IOException if it has found no damage, but has not checked everything; a relation that was dropped meanwhile does not count */
     void check(String... options) throws IOException {
-var skipped = new AtomicReference<>(Optional.<String>empty());
-var thorough = execute(Stream.concat(Stream.of(options), Stream.of("--heapallindexed")).toList(), skipped);
-var triesAgain = UNDEFINED_NAME.matcher(thorough.output()).find() && Report.parse(thorough.output(), isInUse).damage().isEmpty();
-var exited = triesAgain ? execute(List.of(options), skipped) : thorough;
-var report = Report.parse(exited.output(), isInUse);
+        var skipped = new AtomicReference<>(Optional.<String>empty());
+        var thorough = execute(
+                Stream.concat(Stream.of(options), Stream.of("--heapallindexed")).toList(), skipped);
+        var triesAgain = UNDEFINED_NAME.matcher(thorough.output()).find()
+                && Report.parse(thorough.output(), isInUse).damage().isEmpty();
+        var exited = triesAgain ? execute(List.of(options), skipped) : thorough;
+        var report = Report.parse(exited.output(), isInUse);
         report.damage().forEach(run::found);
         var incomplete = report.unchecked().stream()
                 .findFirst()
@@ -72,11 +75,10 @@ var report = Report.parse(exited.output(), isInUse);
         }
     }
 
-    
-
-private Commands.Ran.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped) throws IOException {
-run.begin("amcheck");
-var words = new ArrayList<>(List.of(
+    private Commands.Ran.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped)
+            throws IOException {
+        run.begin("amcheck");
+        var words = new ArrayList<>(List.of(
                 programs.of("pg_amcheck").toString(),
                 "--host=" + sockets,
                 "--port=" + port,
@@ -100,9 +102,9 @@ var words = new ArrayList<>(List.of(
                 skipped.set(Optional.of(line));
             }
         }));
-        }
+    }
 
-/** By the last percentage in a line of {@code --progress}, of 1. */
+    /** By the last percentage in a line of {@code --progress}, of 1. */
     static Optional<Double> shareIn(String line) {
         return PERCENT.matcher(line)
                 .results()

@@ -1,18 +1,18 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.BackrestOptions;
-import io.matriarch.protocol.spec.BackupSpec;
-import java.util.Map;
-import java.util.stream.Stream;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.recovery.internal.WalPath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,17 +33,20 @@ final class ArchiveComparison {
     private String offered = "";
 
     /** @param backupNeeded why what is committed now cannot be restored from this repository */
-    record Result(List<ArchiveHealth.Gap> gaps, Optional<String> backupNeeded, List<ArchiveHealth.DamagedBackup> damagedBackups, boolean archives) {
-        }
+    record Result(
+            List<ArchiveHealth.Gap> gaps,
+            Optional<String> backupNeeded,
+            List<ArchiveHealth.DamagedBackup> damagedBackups,
+            boolean archives) {}
 
-private List<ArchiveHealth.Gap> known = List.of();
+    private List<ArchiveHealth.Gap> known = List.of();
 
-/** The gap to report if the backups of that system vanish. */
-private Optional<Map.Entry<SystemIdentifier, String>> oldestWal = Optional.empty();
+    /** The gap to report if the backups of that system vanish. */
+    private Optional<Map.Entry<SystemIdentifier, String>> oldestWal = Optional.empty();
 
-private Optional<String> emptiedFrom = Optional.empty();
+    private Optional<String> emptiedFrom = Optional.empty();
 
-ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
+    ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
         this.data = data;
         this.files = files;
         this.repository = repository;
@@ -55,7 +58,8 @@ ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
      * @param archiver as it was before this call
      * @param archives whether WAL reaches the repository now
      */
-    synchronized Result compare(SystemIdentifier system, Archiver.Status archiver, boolean archives, BackupSpec declared)
+    synchronized Result compare(
+            SystemIdentifier system, Archiver.Status archiver, boolean archives, BackupSpec declared)
             throws IOException {
         var history = new HistoryFiles(data, files).read(archiver.timeline());
         var archive = read(system);
@@ -64,17 +68,42 @@ ArchiveComparison(Path data, ServerFiles files, BackrestRepository repository) {
             archive = read(system);
         }
         if (archive.isEmpty()) {
-emptiedFrom = oldestWal.filter(seen -> seen.getKey().equals(system)).map(Map.Entry::getValue);
-return new Result(emptied(true).toList(), Optional.of(repository.name() + " has no backup").filter(_ -> declared.beginsByItself() || emptiedFrom.isPresent()), List.of(), archives); }
-var first = archive.get().backups().getFirst();
-oldestWal = Optional.of(Map.entry(system, archive.get().segmentName(first.timeline(), archive.get().segmentOf(first.backup().from()))));
-return compare(archive.get(), history, archiver, archives, !BackrestOptions.repository(declared, repository.number()).containsKey("path")); }
+            emptiedFrom = oldestWal.filter(seen -> seen.getKey().equals(system)).map(Map.Entry::getValue);
+            return new Result(
+                    emptied(true).toList(),
+                    Optional.of(repository.name() + " has no backup")
+                            .filter(_ -> declared.beginsByItself() || emptiedFrom.isPresent()),
+                    List.of(),
+                    archives);
+        }
+        var first = archive.get().backups().getFirst();
+        oldestWal = Optional.of(Map.entry(
+                system,
+                archive.get()
+                        .segmentName(
+                                first.timeline(),
+                                archive.get().segmentOf(first.backup().from()))));
+        return compare(
+                archive.get(),
+                history,
+                archiver,
+                archives,
+                !BackrestOptions.repository(declared, repository.number()).containsKey("path"));
+    }
 
-private Stream<ArchiveHealth.Gap> emptied(boolean open) { return emptiedFrom.map(segment -> new ArchiveHealth.Gap(repository.name(), segment, open)).stream(); }
+    private Stream<ArchiveHealth.Gap> emptied(boolean open) {
+        return emptiedFrom.map(segment -> new ArchiveHealth.Gap(repository.name(), segment, open)).stream();
+    }
 
-/** @param isPerHost then the timelines of other primaries are in their repositories, and are no gap */
-private Result compare(SystemArchive archive, TimelineHistory history, Archiver.Status archiver, boolean archives, boolean isPerHost) throws IOException {
-var path = pathOf(archive, history);
+    /** @param isPerHost then the timelines of other primaries are in their repositories, and are no gap */
+    private Result compare(
+            SystemArchive archive,
+            TimelineHistory history,
+            Archiver.Status archiver,
+            boolean archives,
+            boolean isPerHost)
+            throws IOException {
+        var path = pathOf(archive, history);
         if (archives && !archive.forks().containsAll(TimelineHistory.of(path).forks())) {
             var name = TimelineHistory.fileName(history.current());
             if (!UnarchivedWal.offerAgain(data, name)) {
@@ -86,9 +115,7 @@ var path = pathOf(archive, history);
                 && !sound.isEmpty()
                 && offerAgain(path, path.reach(sound.getLast()).end(), archiver.nextSegment(archive.segmentBytes()));
         known = gaps(path, archiver);
-var gaps = known.stream()
-                .filter(gap -> !(gap.open() && isRepaired))
-                .toList();
+        var gaps = known.stream().filter(gap -> !(gap.open() && isRepaired)).toList();
         var damaged = archive.backups().reversed().stream()
                 .takeWhile(SystemArchive.StoredBackup::damaged)
                 .limit(3)
@@ -102,9 +129,12 @@ var gaps = known.stream()
                         .filter(_ -> sound.isEmpty()))
                 .or(() -> Optional.of("the last backup in %s has checksum errors".formatted(repository.name()))
                         .filter(_ -> !damaged.isEmpty()));
-        var written = Stream.concat(Stream.of(history.current()), archive.wal().stream().map(SystemArchive.WalRun::timeline)).map(timeline -> "%08X".formatted(timeline.value())).toList();
-var own = gaps.stream().filter(gap -> !isPerHost || written.stream().anyMatch(gap.segment()::startsWith));
-return new Result(Stream.concat(emptied(false), own).toList(), needed, damaged, archives);
+        var written = Stream.concat(
+                        Stream.of(history.current()), archive.wal().stream().map(SystemArchive.WalRun::timeline))
+                .map(timeline -> "%08X".formatted(timeline.value()))
+                .toList();
+        var own = gaps.stream().filter(gap -> !isPerHost || written.stream().anyMatch(gap.segment()::startsWith));
+        return new Result(Stream.concat(emptied(false), own).toList(), needed, damaged, archives);
     }
 
     private Optional<SystemArchive> read(SystemIdentifier system) throws IOException {

@@ -1,9 +1,9 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -11,12 +11,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.function.IntPredicate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,8 +62,12 @@ final class ArchiveWatch {
     ArchiveReport asStandby(
             ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
         seen = Optional.empty();
-        var local = repositories.stream().filter(one -> !backups.isRemote(one.number()) && hasRoom.test(one.number())).toList();
-if (!local.isEmpty()) { archiveOwed(settings, local); }
+        var local = repositories.stream()
+                .filter(one -> !backups.isRemote(one.number()) && hasRoom.test(one.number()))
+                .toList();
+        if (!local.isEmpty()) {
+            archiveOwed(settings, local);
+        }
         return report(settings, repositories.getFirst().info());
     }
 
@@ -76,11 +80,13 @@ if (!local.isEmpty()) { archiveOwed(settings, local); }
         var reports = new ArrayList<ArchiveReport>();
         var results = new ArrayList<ArchiveComparison.Result>();
         // With two, PostgreSQL also fails for the one that is down, while the other gets its WAL.
-var archives = status.filter(known -> !known.off() && (!known.failing() || repositories.size() > 1)).isPresent();
+        var archives = status.filter(known -> !known.off() && (!known.failing() || repositories.size() > 1))
+                .isPresent();
         comparisons.keySet().retainAll(repositories);
         for (var repository : repositories) {
             var isWritable = hasRoom.test(repository.number());
-try { reports.add(report(settings, isWritable ? makeReady(settings, repository) : repository.info()));
+            try {
+                reports.add(report(settings, isWritable ? makeReady(settings, repository) : repository.info()));
                 if (status.isPresent() && system.isPresent()) {
                     results.add(comparisons
                             .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
@@ -105,10 +111,10 @@ try { reports.add(report(settings, isWritable ? makeReady(settings, repository) 
     }
 
     /** Another backup of damaged data would be damaged too. */
-    private void note(
-            List<ArchiveComparison.Result> results, Archiver.Status status, long generation) {
+    private void note(List<ArchiveComparison.Result> results, Archiver.Status status, long generation) {
         var needed = results.stream()
-                .filter(result -> result.archives() && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
+                .filter(result -> result.archives()
+                        && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
                 .flatMap(result -> result.backupNeeded().stream())
                 .findFirst();
         seen = Optional.of(new Seen(
@@ -125,16 +131,22 @@ try { reports.add(report(settings, isWritable ? makeReady(settings, repository) 
     }
 
     /** An incremental backup would inherit the errors of the last one for each file that has not changed. */
-boolean needsFull(Stanza stanza) { return stanza.newest().filter(SystemArchive.StoredBackup::damaged).isPresent() && damage.read().isEmpty(); }
+    boolean needsFull(Stanza stanza) {
+        return stanza.newest().filter(SystemArchive.StoredBackup::damaged).isPresent()
+                && damage.read().isEmpty();
+    }
 
-/** Also marks this instance as damaged if a backup of its files is. */
+    /** Also marks this instance as damaged if a backup of its files is. */
     ArchiveReport report(ServerSettings settings, Stanza stanza) {
         var system = inspection.system();
         stanza.archives().stream()
                 .filter(archive -> system.equals(Optional.of(archive.system())))
                 .flatMap(archive -> archive.backups().stream())
-                .filter(SystemArchive.StoredBackup::damaged).map(ArchiveHealth.DamagedBackup::of).filter(backup -> backup.isOf(settings.instance())).forEach(damage::note);
-return stanza.report(system);
+                .filter(SystemArchive.StoredBackup::damaged)
+                .map(ArchiveHealth.DamagedBackup::of)
+                .filter(backup -> backup.isOf(settings.instance()))
+                .forEach(damage::note);
+        return stanza.report(system);
     }
 
     /** Creates the stanza, or takes it over from the system that this one has replaced. Another one could archive nothing any more, so it has to be gone. */
@@ -176,7 +188,9 @@ return stanza.report(system);
                     return;
                 }
                 if (Files.exists(file) && Files.size(file) > 0) {
-                    for (var repository : repositories) { repository.ask("--no-archive-async", "archive-push", file.toString()); }
+                    for (var repository : repositories) {
+                        repository.ask("--no-archive-async", "archive-push", file.toString());
+                    }
                 }
                 UnarchivedWal.isArchived(file);
             }

@@ -20,13 +20,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.IntPredicate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -90,7 +90,7 @@ public final class Backrest implements Backups {
             var declared = repositories.declared(settings.instance().cluster());
             expiry.resume(leads ? declared : List.of());
             IntPredicate hasRoom = number -> room.lack(backups, number, 0).isEmpty();
-var found = leads
+            var found = leads
                     ? watch.asPrimary(settings, backups, declared, hasRoom)
                     : watch.asStandby(settings, backups, declared, hasRoom);
             return new ArchiveReport(
@@ -159,7 +159,7 @@ var found = leads
         try {
             var declared = repositories.declared(settings.instance().cluster());
             var before = ready(settings, declared);
-var type = before.values().stream().anyMatch(watch::needsFull) ? BackupType.FULL : asked;
+            var type = before.values().stream().anyMatch(watch::needsFull) ? BackupType.FULL : asked;
             var lack = before.values().stream()
                     .filter(_ -> declared.size() == 1)
                     .findFirst()
@@ -198,8 +198,10 @@ var type = before.values().stream().anyMatch(watch::needsFull) ? BackupType.FULL
         var after = repository.info();
         watch.report(settings, after);
         var taken = after.newest().filter(_ -> !after.newest().equals(before.newest()));
-        taken.filter(stored -> !stored.damaged()).ifPresent(_ -> expiry.allow(repository, after, settings.cluster().around().backups().orElse(BackupSpec.LOCAL)));
-return taken.filter(SystemArchive.StoredBackup::damaged)
+        taken.filter(stored -> !stored.damaged())
+                .ifPresent(_ -> expiry.allow(
+                        repository, after, settings.cluster().around().backups().orElse(BackupSpec.LOCAL)));
+        return taken.filter(SystemArchive.StoredBackup::damaged)
                 .map(stored ->
                         "backup %s has pages with checksum errors, so it replaces no older one; `matriarch check %s %s` names the relations"
                                 .formatted(
@@ -212,7 +214,10 @@ return taken.filter(SystemArchive.StoredBackup::damaged)
     @Override
     public Outcome restore(
             ServerSettings settings, OperationId operation, Restoration restoration, Consumer<Progress> progress) {
-        integrity.archiveLatest(settings, LONGEST_ARCHIVING);
+        // The orchestrator names the source only after it has had the WAL archived.
+        if (restoration.source().isEmpty()) {
+            integrity.archiveLatest(settings, LONGEST_ARCHIVING);
+        }
         return restore.make(settings, settings.instance().cluster(), operation, restoration, progress);
     }
 

@@ -48,6 +48,12 @@ record BackrestFiles(Home home) {
     void write(ServerFiles files, ServerSettings settings, BackupSpec backups, Path sockets) throws IOException {
         var text = text(settings, backups, sockets);
         files.directory(directory());
+        var changes = Files.exists(configuration())
+                && !Files.readString(configuration()).equals(text.ofAll());
+        if (changes) {
+            // Its later marks would be taken for those of the new repository.
+            new AsyncArchiver(home).kill();
+        }
         files.configure(configuration(), text.ofAll());
         // The script goes by whether repo2.conf exists.
         if (backups.repositories() == 2) {

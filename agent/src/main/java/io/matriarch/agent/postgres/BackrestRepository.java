@@ -39,9 +39,11 @@ final class BackrestRepository {
     }
 
     /** 1 or 2, of one that is declared. */
-int number() { return name.equals("repo2") ? 2 : 1; }
+    int number() {
+        return name.equals("repo2") ? 2 : 1;
+    }
 
-List<String> command(List<String> words) {
+    List<String> command(List<String> words) {
         return Stream.concat(
                         Stream.of(
                                 BackrestFiles.PROGRAM,

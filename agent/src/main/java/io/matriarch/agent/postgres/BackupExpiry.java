@@ -1,19 +1,18 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
-import java.util.Map;
-import java.util.Objects;
-import io.matriarch.protocol.internal.backup.SystemArchive;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -35,7 +34,7 @@ final class BackupExpiry {
     private final ReentrantLock lock = new ReentrantLock();
 
     /** With the command for each. */
-private final Map<BackrestRepository, List<String>> due = new ConcurrentHashMap<>();
+    private final Map<BackrestRepository, List<String>> due = new ConcurrentHashMap<>();
 
     private volatile Deadline held;
     private volatile boolean running;
@@ -77,14 +76,28 @@ private final Map<BackrestRepository, List<String>> due = new ConcurrentHashMap<
         }
     }
 
-/** pgBackRest counts a damaged full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
-void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared) {
-var options = BackrestOptions.repository(declared, repository.number());
-var full = stanza.archives().stream().flatMap(archive -> archive.backups().stream()).filter(stored -> stored.backup().type() == BackupType.FULL).toList();
-var damaged = full.stream().filter(SystemArchive.StoredBackup::damaged).count();
-var byTime = "time".equals(options.get("retention-full-type"));
-if (!"n".equals(declared.options().global().get("expire-auto")) && !(byTime && full.getLast().damaged())) {
-due.put(repository, byTime || damaged == 0 ? List.of("expire") : List.of("--repo1-retention-full=" + (Long.parseLong(Objects.requireNonNull(options.get("retention-full"))) + damaged), "expire")); } }
+    /** pgBackRest counts a damaged full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
+    void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared) {
+        var options = BackrestOptions.repository(declared, repository.number());
+        var full = stanza.archives().stream()
+                .flatMap(archive -> archive.backups().stream())
+                .filter(stored -> stored.backup().type() == BackupType.FULL)
+                .toList();
+        var damaged = full.stream().filter(SystemArchive.StoredBackup::damaged).count();
+        var byTime = "time".equals(options.get("retention-full-type"));
+        if (!"n".equals(declared.options().global().get("expire-auto"))
+                && !(byTime && full.getLast().damaged())) {
+            due.put(
+                    repository,
+                    byTime || damaged == 0
+                            ? List.of("expire")
+                            : List.of(
+                                    "--repo1-retention-full="
+                                            + (Long.parseLong(Objects.requireNonNull(options.get("retention-full")))
+                                                    + damaged),
+                                    "expire"));
+        }
+    }
 
     /** Catches up after a hold, without blocking. */
     void resume(List<BackrestRepository> declared) {
@@ -104,7 +117,8 @@ due.put(repository, byTime || damaged == 0 ? List.of("expire") : List.of("--repo
 
     private void expire() {
         running = true;
-        for (var command : due.entrySet()) { var repository = command.getKey();
+        for (var command : List.copyOf(due.entrySet())) {
+            var repository = command.getKey();
             if (held.hasPassed()) {
                 try {
                     repository.run(TIMEOUT, command.getValue());

@@ -45,7 +45,7 @@ record BackupRecovery(
 
     static final String LATER_TABLESPACE = "a tablespace was created after backup";
 
-private static final Duration LONGEST = Duration.ofDays(2);
+    private static final Duration LONGEST = Duration.ofDays(2);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSx");
 
     /**
@@ -78,8 +78,10 @@ private static final Duration LONGEST = Duration.ofDays(2);
 
     void requireSpace() throws IOException {
         var keepsAll = Files.exists(home.data().resolve("global/pg_control")) && ReplayedWal.isAllKept(home.data());
-var bytes = source.plan().backup().bytes()
-                + Math.min(source.plan().walBytes(restoration.target()), keepsAll ? Long.MAX_VALUE : ScratchSpace.KEPT_WAL_BYTES);
+        var bytes = source.plan().backup().bytes()
+                + Math.min(
+                        source.plan().walBytes(restoration.target()),
+                        keepsAll ? Long.MAX_VALUE : ScratchSpace.KEPT_WAL_BYTES);
         var lack = DiskSpace.at(parent()).flatMap(disk -> ScratchSpace.lack(disk, bytes, reserveBytes));
         if (lack.isPresent()) {
             throw new IOException(lack.get() + " in " + parent());
@@ -188,7 +190,7 @@ var bytes = source.plan().backup().bytes()
         var replayed = new ReplayedWal(target, plan.archive().segmentBytes());
         var total = (double) Math.max(1, plan.walBytes(restoration.target()));
         endWithThisAgent();
-Tablespaces.freeze(target, protectsTablespaces);
+        Tablespaces.freeze(target, protectsTablespaces);
         try {
             Periodic.during(() -> replay(password), () -> {
                 replayed.prune()
@@ -221,12 +223,18 @@ Tablespaces.freeze(target, protectsTablespaces);
     }
 
     /** Without the agent nothing would watch the disk. PostgreSQL takes an exit code above 125 for fatal; /proc/1 is missing where processes are hidden. */
-private void endWithThisAgent() throws IOException {
-var file = target.resolve("postgresql.auto.conf");
-var guard = "test -d /proc/%d || test ! -d /proc/1 || exit 126; ".formatted(ProcessHandle.current().pid());
-Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("(?m)^restore_command = '", "$0" + guard), StandardCharsets.ISO_8859_1); }
+    private void endWithThisAgent() throws IOException {
+        var file = target.resolve("postgresql.auto.conf");
+        var guard = "test -d /proc/%d || test ! -d /proc/1 || exit 126; "
+                .formatted(ProcessHandle.current().pid());
+        Files.writeString(
+                file,
+                Files.readString(file, StandardCharsets.ISO_8859_1)
+                        .replaceAll("(?m)^restore_command = '", "$0" + guard),
+                StandardCharsets.ISO_8859_1);
+    }
 
-/** Removes what pgBackRest has added for the recovery. */
+    /** Removes what pgBackRest has added for the recovery. */
     void forgetRecoverySettings() throws IOException {
         var file = target.resolve("postgresql.auto.conf");
         var kept = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
@@ -262,13 +270,15 @@ Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).repl
 
     private String whyNotRecovered(Commands.Ran.Exited exited) {
         if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
-            return LATER_TABLESPACE + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
-                    .formatted(source.plan().backup().label());
+            return LATER_TABLESPACE
+                    + " %s began, and replaying that would write to its location, which may be in use: use a later backup, or a new cluster on other hosts (pg_pitr)"
+                            .formatted(source.plan().backup().label());
         }
         var said = exited.errors()
                 .lines()
                 .filter(line -> line.matches(".*(last completed transaction|FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))
-                .map(line -> line.replaceFirst(".*(LOG|FATAL|PANIC|ERROR): *", "").strip())
+                .map(line ->
+                        line.replaceFirst(".*(LOG|FATAL|PANIC|ERROR): *", "").strip())
                 .distinct()
                 .toList();
         return "PostgreSQL could not recover the backup: "

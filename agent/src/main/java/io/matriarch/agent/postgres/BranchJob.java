@@ -29,7 +29,7 @@ record BranchJob(JobRun run) {
     private static final int PORTS = 100;
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(2);
-private static final Duration AFTER_FAILED_START = Duration.ofSeconds(30);
+    private static final Duration AFTER_FAILED_START = Duration.ofSeconds(30);
 
     /** The orchestrator ends a branch at its TTL; the agent only if there is none. */
     private static final Duration GRACE = Duration.ofMinutes(1);
@@ -79,8 +79,13 @@ private static final Duration AFTER_FAILED_START = Duration.ofSeconds(30);
             BackupRecovery.requireReserve(
                     run.directory().root(), run.directory().reserveBytes());
             var pause = POLL;
-try { server.start(); } catch (IOException e) { LOG.warn("branch {}: {}", run.directory().id(), e.getMessage()); pause = AFTER_FAILED_START; }
-waiting.sleep(pause);
+            try {
+                server.start();
+            } catch (IOException e) {
+                LOG.warn("branch {}: {}", run.directory().id(), e.getMessage());
+                pause = AFTER_FAILED_START;
+            }
+            waiting.sleep(pause);
         }
     }
 
@@ -103,7 +108,8 @@ waiting.sleep(pause);
     /** A password that was changed since, or a role that was dropped or locked, must not work again. If the member's server is down or delayed, only the inventory's users log in. */
     private void copyLogins(Sql copy) throws IOException {
         try (var live = run.host().connect(run.settings())) {
-            var isCurrent = run.settings().delay().isEmpty() && live.ask(ANSWER, connection -> true).toOptional().isPresent();
+            var isCurrent = run.settings().delay().isEmpty()
+                    && live.ask(ANSWER, connection -> true).toOptional().isPresent();
             if (!isCurrent) {
                 LOG.info("the server is down or delayed, so the branch has only the logins of the inventory");
             }

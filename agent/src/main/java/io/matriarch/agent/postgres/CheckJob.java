@@ -1,9 +1,9 @@
 package io.matriarch.agent.postgres;
 
-import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -30,20 +30,32 @@ record CheckJob(JobRun run) {
         awaitExtension();
         var lowered = new AtomicReference<>(List.<String>of());
         // Before 15, only a server without tablespaces can send a base backup to /dev/null.
-var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE || Tablespaces.links(host.home().data()).isEmpty();
-try (var sql = host.connect(run.settings())) {
-var hasChecksums = sql.values(ANSWER, "SHOW data_checksums").contains("on");
-var sockets = Objects.requireNonNull(ServerFiles.socket(host.home().sockets(), port).getParent());
-Periodic.during(() -> {
-new Amcheck(run, programs, sockets, port, true).check();
-if (hasChecksums && canReadPages) { verifyChecksums(programs); }
-}, () -> lowerPriority(sql, lowered));
-} finally {
+        var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE
+                || Tablespaces.links(host.home().data()).isEmpty();
+        try (var sql = host.connect(run.settings())) {
+            var hasChecksums = sql.values(ANSWER, "SHOW data_checksums").contains("on");
+            var sockets = Objects.requireNonNull(
+                    ServerFiles.socket(host.home().sockets(), port).getParent());
+            Periodic.during(
+                    () -> {
+                        new Amcheck(run, programs, sockets, port, true).check();
+                        if (hasChecksums && canReadPages) {
+                            verifyChecksums(programs);
+                        }
+                    },
+                    () -> lowerPriority(sql, lowered));
+        } finally {
             run.findings().stream()
                     .findFirst()
                     .ifPresent(finding -> host.damage().note(host.clock().instant(), finding));
         }
-        if (run.findings().isEmpty() && (canReadPages || host.damage().read().filter(mark -> mark.contains("checksum")).isEmpty())) { host.damage().clear(began);
+        if (run.findings().isEmpty()
+                && (canReadPages
+                        || host.damage()
+                                .read()
+                                .filter(mark -> mark.contains("checksum"))
+                                .isEmpty())) {
+            host.damage().clear(began);
         }
     }
 
@@ -102,15 +114,22 @@ if (hasChecksums && canReadPages) { verifyChecksums(programs); }
         var environment = new TreeMap<String, String>();
         environment.put("PGOPTIONS", AgentSession.OPTIONS + " -c client_min_messages=warning");
         // Without WAL it would wait for the archiver.
-        var words = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >/dev/null", "sh", programs.of("pg_basebackup").toString(),
+        var words = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                "exec \"$@\" >/dev/null",
+                "sh",
+                programs.of("pg_basebackup").toString(),
                 "--dbname=" + connection,
                 "--no-password",
-                
                 "--wal-method=fetch",
                 "--checkpoint=fast",
                 "--no-manifest",
                 "--progress"));
-words.addAll(programs.major() >= FIRST_WITH_BLACKHOLE ? List.of("--target=blackhole") : List.of("--format=tar", "--pgdata=-"));
+        words.addAll(
+                programs.major() >= FIRST_WITH_BLACKHOLE
+                        ? List.of("--target=blackhole")
+                        : List.of("--format=tar", "--pgdata=-"));
         var exited = Amcheck.exitOf(run.directory()
                 .commands(Amcheck.NICENESS)
                 .run(words, environment, Amcheck.LONGEST, line -> {

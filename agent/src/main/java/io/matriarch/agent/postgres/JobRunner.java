@@ -110,8 +110,11 @@ final class JobRunner {
         });
         var cleaner = Thread.ofVirtual().name("job-cleanup").start(() -> {
             var failures = new ArrayList<>(ended.join());
-            var left = failureOf(run, _ -> { run.begin("cleaning-up"); run.directory().delete(); });
-left.forEach(why -> failures.add("cannot clean up: " + why));
+            var left = failureOf(run, _ -> {
+                run.begin("cleaning-up");
+                run.directory().delete();
+            });
+            left.forEach(why -> failures.add("cannot clean up: " + why));
             var result = run.ended(failures);
             LOG.info(
                     "job {} has ended with {} findings{}",
@@ -119,7 +122,14 @@ left.forEach(why -> failures.add("cannot clean up: " + why));
                     result.findings().size(),
                     result.failure().map(": %s"::formatted).orElse(""));
             run.report("ended", result);
-if (!left.isEmpty()) { host.waiting().until(host.waiting().deadline(Duration.ofDays(1)), CLEANUP, () -> failureOf(run, _ -> run.directory().delete()).isEmpty()); }
+            if (!left.isEmpty()) {
+                host.waiting()
+                        .until(
+                                host.waiting().deadline(Duration.ofDays(1)),
+                                CLEANUP,
+                                () -> failureOf(run, _ -> run.directory().delete())
+                                        .isEmpty());
+            }
         });
         started.put(id, new Started(run, worker, cleaner));
     }

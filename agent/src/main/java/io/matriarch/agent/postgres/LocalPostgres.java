@@ -648,6 +648,7 @@ public final class LocalPostgres implements PostgresServer {
             case Programs.Search.Found(var programs) -> {
                 activity = state;
                 try {
+                    new AsyncArchiver(home).kill();
                     yield work.with(programs);
                 } catch (IOException e) {
                     yield new Outcome.Failed(String.valueOf(e.getMessage()));

@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -37,9 +37,11 @@ record PageDamage(Home home, ServerFiles files) {
         }
     }
 
-    void note(ArchiveHealth.DamagedBackup backup) { note(backup.endedAt(), "backup %s found checksum errors".formatted(backup.label())); }
+    void note(ArchiveHealth.DamagedBackup backup) {
+        note(backup.endedAt(), "backup %s found checksum errors".formatted(backup.label()));
+    }
 
-/** The data were replaced, or found sound, as of that time. */
+    /** The data were replaced, or found sound, as of that time. */
     void clear(Instant asOf) throws IOException {
         files.write(cleared(), asOf.toEpochMilli() + "\n");
         Files.deleteIfExists(mark());

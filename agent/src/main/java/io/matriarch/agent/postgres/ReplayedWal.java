@@ -40,5 +40,9 @@ record ReplayedWal(Path data, long segmentBytes) {
                         (Long.parseLong(name, 8, 16, 16) << 32) + Long.parseLong(name, 16, 24, 16) * segmentBytes));
     }
 
-static boolean isAllKept(Path data) throws IOException { return ControlBytes.read(data.resolve("global/pg_control")).filter(control -> control.settings().getOrDefault("max_prepared_transactions", 1) == 0).isEmpty(); }
+    static boolean isAllKept(Path data) throws IOException {
+        return ControlBytes.read(data.resolve("global/pg_control"))
+                .filter(control -> control.settings().getOrDefault("max_prepared_transactions", 1) == 0)
+                .isEmpty();
+    }
 }

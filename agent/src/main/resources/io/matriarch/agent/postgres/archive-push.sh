@@ -62,7 +62,8 @@ push() { # REPOSITORY
     if ! { [ -d "$spool" ] || mkdir -p "$spool"; }; then
         push_now "$file"
     elif has "$file" || is_backlogged; then
-        push_histories && backrest archive-push "$wal/$file"
+        # Before 2.59 only the direct push counts the files that wait behind a failing one towards the queue's limit.
+        push_histories && { backrest archive-push "$wal/$file" || push_now "$file"; }
     else
         push_now "$file"
     fi
@@ -102,7 +103,8 @@ if [ -e "$directory/repo2.conf" ]; then
     wait "$second" || code=$?
     kill "$ahead"
     wait "$ahead"
-    [ "$code" -eq 0 ] || push_ahead
+    # Also with every 16th file of a backlog: else a slow repository lets the batches of the other outgrow the queue's limit.
+    if [ "$code" -ne 0 ] || { [ "${file%0}" != "$file" ] && is_backlogged; }; then push_ahead; fi
 else
     push 1
     code=$?

@@ -56,8 +56,12 @@ final class IntegrityIT {
             assertThat(cluster.primary.home().data().resolve(cluster.fileOf("hot")))
                     .hasSize(8192);
 
-new ServerFiles(Herd.account()).deleteTree(cluster.primary.home().directory().resolve("backup"));
-await(cluster, health -> health.gaps().stream().anyMatch(ArchiveHealth.Gap::open) && health.backupNeeded().isPresent());
+            new ServerFiles(Herd.account())
+                    .deleteTree(cluster.primary.home().directory().resolve("backup"));
+            await(
+                    cluster,
+                    health -> health.gaps().stream().anyMatch(ArchiveHealth.Gap::open)
+                            && health.backupNeeded().isPresent());
         }
     }
 
@@ -81,7 +85,8 @@ await(cluster, health -> health.gaps().stream().anyMatch(ArchiveHealth.Gap::open
 
             cluster.primary.execute("DROP TABLE ledger", "CHECKPOINT");
             assertThat(cluster.run(new SideJob.Check()).problem()).isEmpty();
-            cluster.work.order(new JobOrders(List.of(), List.of(), List.of(), true, List.of())); Herd.assertDone(cluster.backUp(BackupType.INCR));
+            cluster.work.order(new JobOrders(List.of(), List.of(), List.of(), true, List.of()));
+            Herd.assertDone(cluster.backUp(BackupType.INCR));
             await(
                     cluster,
                     health -> health.damagedBackups().isEmpty()
@@ -89,7 +94,10 @@ await(cluster, health -> health.gaps().stream().anyMatch(ArchiveHealth.Gap::open
             assertThat(cluster.look().backups()).as("while a copy is restored").containsAll(sound);
             cluster.work.order(JobOrders.NONE);
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(cluster.look().backups()).doesNotContain(sound.getFirst()).contains(sound.getLast()));
+                    Herd.LIMIT,
+                    () -> assertThat(cluster.look().backups())
+                            .doesNotContain(sound.getFirst())
+                            .contains(sound.getLast()));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -30,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -52,7 +52,9 @@ final class JobFixture implements AutoCloseable {
     final Herd herd = Herd.of(
             1,
             "",
-            ClusterSettings.defaults().withParameters(new TreeMap<>(Map.of("max_prepared_transactions", "2"))).withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
+            ClusterSettings.defaults()
+                    .withParameters(new TreeMap<>(Map.of("max_prepared_transactions", "2")))
+                    .withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
             new TreeMap<>(),
             new BackupSecrets(Optional.empty(), Optional.of(new Secret("right-key"))));
     final Herd.Animal primary = herd.member(1);
@@ -99,7 +101,10 @@ final class JobFixture implements AutoCloseable {
         var job = new SideJob(new OperationId("job-" + ++jobs), what, Instant.EPOCH);
         Eventually.asserting(LIMIT, () -> {
             work.order(new JobOrders(List.of(job), report.prepared(), List.of(job), true, List.of()));
-            assertThat(report.job(job.id()).filter(reached.or(status -> status.result().isPresent()))).as("%s", report).isPresent();
+            assertThat(report.job(job.id())
+                            .filter(reached.or(status -> status.result().isPresent())))
+                    .as("%s", report)
+                    .isPresent();
         });
         return report.job(job.id()).orElseThrow();
     }

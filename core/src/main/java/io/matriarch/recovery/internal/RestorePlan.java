@@ -40,9 +40,11 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
         return path.continuesAfter(reach().end());
     }
 
-    public boolean isInFormerRepository() { return repository.startsWith("former-"); }
+    public boolean isInFormerRepository() {
+        return repository.startsWith("former-");
+    }
 
-public boolean becomesConsistent() {
+    public boolean becomesConsistent() {
         return end().isAtLeast(backup().to());
     }
 
@@ -77,7 +79,8 @@ public boolean becomesConsistent() {
                 asked.target(),
                 isSearchedFor(asked.target()) ? asked.backup() : Optional.of(backup().label()),
                 Optional.of(path.timeline()),
-                asked.exclusive(), Optional.of(new Restoration.Source(archive().system(), archive().major())));
+                asked.exclusive(),
+                Optional.of(new Restoration.Source(archive().system(), archive().major())));
     }
 
     /** Whether only replay shows where that target is. */

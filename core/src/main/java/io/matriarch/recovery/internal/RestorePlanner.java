@@ -151,22 +151,38 @@ public record RestorePlanner(
         return new RestorePlan(plan.host(), plan.repository(), plan.stored(), WalPath.to(timeline, plan.archive()));
     }
 
-/** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
-private List<Timeline> timelines(RestorePlan own, Restoration asked) {
-var meant = new TargetTimelines(own.archive(), log);
-var isNamed = asked.backup().isPresent();
-if (asked.timeline().isPresent()) {
-return asked.timeline().filter(number -> isNamed || asked.target() instanceof RecoveryTarget.Moment || meant.isMeantBy(number)).stream().toList(); }
-if (isNamed && !(asked.target() instanceof RecoveryTarget.Moment) && (meant.current().isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup)) {
-return Stream.concat(meant.at(own.backup().endedAt()).reversed().stream(), Stream.of(own.stored().timeline())).toList(); }
-return switch (asked.target()) {
-case RecoveryTarget.Moment(var at) -> meant.at(at);
-case RecoveryTarget.Position(var lsn) -> meant.having(lsn);
-case RecoveryTarget.EndOfWal _ when isNamed -> meant.current();
-case RecoveryTarget.EndOfWal _ -> meant.current().stream().limit(own.isInFormerRepository() ? 0 : 1).toList();
-case RecoveryTarget.EndOfBackup _ -> own.isInFormerRepository() ? List.of() : meant.current();
-case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.current();
-}; }
+    /** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
+    private List<Timeline> timelines(RestorePlan own, Restoration asked) {
+        var meant = new TargetTimelines(own.archive(), log);
+        var isNamed = asked.backup().isPresent();
+        if (asked.timeline().isPresent()) {
+            return asked
+                    .timeline()
+                    .filter(number ->
+                            isNamed || asked.target() instanceof RecoveryTarget.Moment || meant.isMeantBy(number))
+                    .stream()
+                    .toList();
+        }
+        if (isNamed
+                && !(asked.target() instanceof RecoveryTarget.Moment)
+                && (meant.current().isEmpty() || asked.target() instanceof RecoveryTarget.EndOfBackup)) {
+            return Stream.concat(
+                            meant.at(own.backup().endedAt()).reversed().stream(),
+                            Stream.of(own.stored().timeline()))
+                    .toList();
+        }
+        return switch (asked.target()) {
+            case RecoveryTarget.Moment(var at) -> meant.at(at);
+            case RecoveryTarget.Position(var lsn) -> meant.having(lsn);
+            case RecoveryTarget.EndOfWal _ when isNamed -> meant.current();
+            case RecoveryTarget.EndOfWal _ ->
+                meant.current().stream()
+                        .limit(own.isInFormerRepository() ? 0 : 1)
+                        .toList();
+            case RecoveryTarget.EndOfBackup _ -> own.isInFormerRepository() ? List.of() : meant.current();
+            case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.current();
+        };
+    }
 
     /** The newest backup, unless it may have ended just after the target. */
     private static Comparator<RestorePlan> bestFirst(RecoveryTarget target) {
@@ -203,7 +219,12 @@ case RecoveryTarget.Transaction _, RecoveryTarget.RestorePoint _ -> meant.curren
                                         plan.backup().label(),
                                         plan.end(),
                                         plan.reach().archivedAt(),
-                                        plan.endsInGap() ? ", because the archive lacks %s (--latest --backup %s restores up to there)".formatted(plan.missing(), plan.backup().label()) : "")),
+                                        plan.endsInGap()
+                                                ? ", because the archive lacks %s (--latest --backup %s restores up to there)"
+                                                        .formatted(
+                                                                plan.missing(),
+                                                                plan.backup().label())
+                                                : "")),
                 new Condition(
                         plan -> isNamed
                                 ? plan.becomesConsistent()

@@ -15,7 +15,9 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -24,18 +26,22 @@ import java.util.stream.Stream;
  * Which hosts of one cluster have to try its declared repositories, and what their replies mean.
  *
  * @param present the cluster as it is; empty for a new one
+ * @param newSecrets the repositories whose secrets change
  */
 public record RepositoryCheck(
         ClusterSpec declared,
         BackupSpec backups,
         BackupSecrets secrets,
         Optional<ClusterState> present,
-        boolean secretsChange) {
+        List<Integer> newSecrets) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The status of {@code pgbackrest info} for a repository that it cannot read. */
     private static final int UNREADABLE = 99;
+
+    /** Nothing is written there. */
+    private static final String NO_REPOSITORY = "/tmp/matriarch-no-repository";
 
     private static final int LONGEST_REASON = 400;
 
@@ -59,7 +65,14 @@ public record RepositoryCheck(
                     Timings.of(declared.settings()).lease());
             for (var repository = 1; repository <= backups.repositories(); repository++) {
                 if (isNew || changes(repository)) {
-                    probes.add(new Probe(host, repository, configuration(repository)));
+                    probes.add(new Probe(
+                            host, repository, configuration(BackrestOptions.inFile(backups, secrets, repository))));
+                } else if (repository == 1
+                        && !before().map(BackrestOptions::global)
+                                .equals(Optional.of(BackrestOptions.global(backups)))) {
+                    // Without the store: a larger queue may be the remedy for one that is down.
+                    probes.add(
+                            new Probe(host, repository, configuration(new TreeMap<>(Map.of("path", NO_REPOSITORY)))));
                 }
             }
         }
@@ -71,24 +84,22 @@ public record RepositoryCheck(
     }
 
     private boolean changes(int repository) {
-        return secretsChange
+        return newSecrets.contains(repository)
                 || !before().map(old -> options(old, repository)).equals(Optional.of(options(backups, repository)));
     }
 
     private static List<Object> options(BackupSpec backups, int repository) {
         return List.of(
-                BackrestOptions.global(backups),
                 BackrestOptions.repository(backups, repository),
                 backups.options().secretRevisions().keySet().stream()
                         .filter(name -> name.startsWith(BackrestOptions.prefix(repository)))
                         .toList());
     }
 
-    private Secret configuration(int repository) {
+    private Secret configuration(SortedMap<String, String> repository) {
         var lines = new ArrayList<>(List.of("[global]"));
         lines.addAll(BackrestOptions.lines("", BackrestOptions.global(backups)));
-        lines.addAll(
-                BackrestOptions.lines(BackrestOptions.prefix(1), BackrestOptions.inFile(backups, secrets, repository)));
+        lines.addAll(BackrestOptions.lines(BackrestOptions.prefix(1), repository));
         return new Secret(String.join("\n", lines) + "\n");
     }
 
@@ -158,8 +169,7 @@ public record RepositoryCheck(
             if (status.path("code").asInt() == UNREADABLE) {
                 var message = status.path("message").asText();
                 return Optional.of(
-                        message.contains("CryptoError")
-                                        || (message.contains("FormatError") && message.contains("backup.info"))
+                        isUndecipherable(message)
                                 ? "its backup.info cannot be read; cipher_type and cipher_pass must be those that it was created with"
                                 : message);
             }
@@ -175,6 +185,13 @@ public record RepositoryCheck(
         } catch (JsonProcessingException unreadable) {
             return Optional.of("pgbackrest info did not print JSON");
         }
+    }
+
+    /** A failure of TLS is a CryptoError as well. */
+    private static boolean isUndecipherable(String message) {
+        return message.contains("backup.info")
+                && Stream.of("CryptoError", "FormatError").anyMatch(message::contains)
+                && Stream.of("certificate", "TLS").noneMatch(message::contains);
     }
 
     /** One short line, without the dump of an HTTP exchange and without secrets. */

@@ -107,6 +107,26 @@ final class ArchiveStoresIT {
     }
 
     @Test
+    void aFileThatAlwaysFailsDoesNotLiftTheLimitOfTheQueue() throws Exception {
+        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_options: { archive_push_queue_max: 96MiB }")) {
+            cluster.commitAndSwitch();
+            cluster.awaitNoBacklog();
+            cluster.primary().execute("INSERT INTO t VALUES (1)");
+            var next = cluster.primary().query("SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
+            stores.sh("cd %s/backup/archive/pg-herd/*-1/0*0 && echo other >%s-%s.lz4"
+                    .formatted(cluster.primary().home().directory(), next, "0".repeat(40)));
+            for (var i = 0; i < 5; i++) {
+                cluster.awaitArchived(1, cluster.commitAndSwitch());
+            }
+            cluster.commitAndSwitch();
+            cluster.commitAndSwitch();
+            Eventually.asserting(
+                    Herd.LIMIT.multipliedBy(3),
+                    () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + next));
+        }
+    }
+
+    @Test
     void aFullDiskSuspendsOnlyTheRepositoryOnIt() throws Exception {
         try (var cluster = BackedUpHerd.of(
                 stores, "pgbackrest_repo: { s3: { %s } }".formatted(stores.minio()), "pgbackrest_second_method: s3")) {
@@ -119,7 +139,7 @@ final class ArchiveStoresIT {
     }
 
     @Test
-    void theAsynchronousProcessOutlivesTheServerUntilItIsKilled() throws Exception {
+    void theAsynchronousProcessEndsBeforeTheDataDirectoryIsUsedAgain() throws Exception {
         try (var cluster = BackedUpHerd.of(stores, "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()))) {
             stores.signal("STOP");
             signalArchiver(cluster, "STOP");
@@ -136,7 +156,7 @@ final class ArchiveStoresIT {
             Herd.assertDone(cluster.primary().server().kill());
             assertThat(pushers(cluster)).isNotEmpty();
 
-            new AsyncArchiver(cluster.primary().home()).kill();
+            Herd.assertDone(cluster.primary().server().startAlone());
             Eventually.asserting(Herd.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
         }
     }

@@ -9,6 +9,7 @@ import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.repository.internal.RepositoryCheck;
 import io.matriarch.ssh.LocalRepositoryHosts;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +31,8 @@ final class RemoteStoresIT {
         var options = stores.minio();
         backsUpAndRestores(options, "403");
         assertThat(refusal(repository(options.replace("pgsql", "absent")))).contains("404");
+        assertThat(refusal(repository(options.replaceFirst(", storage_ca_file.*", ""))))
+                .contains("certificate");
         stores.signal("KILL");
         assertThat(refusal(repository(options))).contains("localhost");
     }
@@ -118,7 +121,7 @@ final class RemoteStoresIT {
                 declared.spec().settings().around().backups().orElseThrow(),
                 declared.backupSecrets(),
                 Optional.empty(),
-                false);
+                List.of());
         return new LocalRepositoryHosts(Herd.account(), stores.directory)
                 .judge(check).errors().stream().map(InventoryError::rule).collect(Collectors.joining());
     }

@@ -159,11 +159,14 @@ final class Evolution {
                         ? finish(state)
                         : lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at());
             case FailoverAbandoned e ->
-                isUnfinished(state, e.operation()) ? finish(state) : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
+                isUnfinished(state, e.operation())
+                        ? finish(state)
+                        : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
             case StandbySetChosen e -> state.but().standbys(e.standbys()).build();
             case SwitchoverStarted e ->
                 begin(
-                        IntegrityEvolution.on(state, e).but()
+                        IntegrityEvolution.on(state, e)
+                                .but()
                                 .rollout(rollout -> rollout.takes(e.from(), e.operation(), e.at()))
                                 .build(),
                         LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));

@@ -1,19 +1,19 @@
 package io.matriarch.protocol.cluster;
 
-import io.matriarch.protocol.event.SwitchoverStarted;
-import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.JobEnded;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.event.PageDamageChanged;
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.Restoration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -75,13 +75,23 @@ final class IntegrityEvolution {
     }
 
     /** The candidate of a restore to another major version may have put those data in place already. */
-static ClusterState on(ClusterState state, FailoverAbandoned e) {
-var restored = state.change().orElse(null) instanceof LeadershipChange.Failover failover ? failover.restored().flatMap(Restoration::source).map(Restoration.Source::system) : Optional.<SystemIdentifier>empty();
-return restored.isEmpty() || restored.equals(state.system()) ? state : change(state, List.of(e.candidate()), known -> known.withOutdatedSystem(restored)); }
+    static ClusterState on(ClusterState state, FailoverAbandoned e) {
+        var restored = state.change().orElse(null) instanceof LeadershipChange.Failover failover
+                ? failover.restored().flatMap(Restoration::source).map(Restoration.Source::system)
+                : Optional.<SystemIdentifier>empty();
+        return restored.isEmpty() || restored.equals(state.system())
+                ? state
+                : change(state, List.of(e.candidate()), known -> known.withOutdatedSystem(restored));
+    }
 
-static ClusterState on(ClusterState state, SwitchoverStarted e) { return change(state, List.of(e.from()), known -> known.pageDamage().isPresent() ? known.withSwitchoverAt(e.at()) : known); }
+    static ClusterState on(ClusterState state, SwitchoverStarted e) {
+        return change(
+                state,
+                List.of(e.from()),
+                known -> known.pageDamage().isPresent() ? known.withSwitchoverAt(e.at()) : known);
+    }
 
-static ClusterState on(ClusterState state, InstanceJoined e) {
+    static ClusterState on(ClusterState state, InstanceJoined e) {
         return change(state, List.of(e.instance()), known -> known.withOutdatedSystem(Optional.empty()));
     }
 

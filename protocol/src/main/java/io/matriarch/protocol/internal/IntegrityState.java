@@ -25,10 +25,17 @@ public record IntegrityState(
         Optional<DrillRecord> lastPassedDrill,
         Optional<Finding> pageDamage,
         List<Finding> gaps,
-        Optional<SystemIdentifier> outdatedSystem, Optional<Instant> switchoverAt) {
+        Optional<SystemIdentifier> outdatedSystem,
+        Optional<Instant> switchoverAt) {
 
     public static final IntegrityState NONE = new IntegrityState(
-            List.of(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty());
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
 
     /** More than an agent reports at once, so that none is recorded twice. */
     private static final int MOST_GAPS = 16;
@@ -76,7 +83,9 @@ public record IntegrityState(
                 Optional.of(drill),
                 drill.result().passed() ? Optional.of(drill) : lastPassedDrill,
                 pageDamage,
-                gaps, outdatedSystem, switchoverAt);
+                gaps,
+                outdatedSystem,
+                switchoverAt);
     }
 
     public IntegrityState withPageDamage(Optional<Finding> damage) {
@@ -89,12 +98,16 @@ public record IntegrityState(
                 lastDrill,
                 lastPassedDrill,
                 pageDamage,
-                Stream.concat(gaps.stream(), Stream.of(gap)).toList(), outdatedSystem, switchoverAt);
+                Stream.concat(gaps.stream(), Stream.of(gap)).toList(),
+                outdatedSystem,
+                switchoverAt);
     }
 
     public IntegrityState withOutdatedSystem(Optional<SystemIdentifier> system) {
         return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, system, switchoverAt);
     }
 
-public IntegrityState withSwitchoverAt(Instant at) { return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem, Optional.of(at)); }
+    public IntegrityState withSwitchoverAt(Instant at) {
+        return new IntegrityState(jobs, lastDrill, lastPassedDrill, pageDamage, gaps, outdatedSystem, Optional.of(at));
+    }
 }

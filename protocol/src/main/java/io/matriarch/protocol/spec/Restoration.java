@@ -1,8 +1,8 @@
 package io.matriarch.protocol.spec;
 
-import io.matriarch.protocol.id.SystemIdentifier;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
@@ -17,13 +17,16 @@ public record Restoration(
         RecoveryTarget target,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> backup,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
-        boolean exclusive, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Source> source) {
+        boolean exclusive,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Source> source) {
 
-/** The system whose backup is meant. A major upgrade makes another one, which counts its timelines anew. */
-public record Source(SystemIdentifier system, int majorVersion) {}
+    /** The system whose backup is meant. A major upgrade makes another one, which counts its timelines anew. */
+    public record Source(SystemIdentifier system, int majorVersion) {}
 
-/** Of the system that the instance has now. */
-public Restoration(RecoveryTarget target, Optional<String> backup, Optional<Timeline> timeline, boolean exclusive) { this(target, backup, timeline, exclusive, Optional.empty()); }
+    /** Of the system that the instance has now. */
+    public Restoration(RecoveryTarget target, Optional<String> backup, Optional<Timeline> timeline, boolean exclusive) {
+        this(target, backup, timeline, exclusive, Optional.empty());
+    }
 
     public Restoration {
         Require.that(

@@ -1,6 +1,5 @@
 package io.matriarch.cluster.internal.job;
 
-import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.agent.AgentReport;
@@ -12,6 +11,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.ScratchSpace;
 import io.matriarch.text.Amounts;
@@ -52,7 +52,8 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                 .filter(member -> context.seen().node(member.id()).isAttached())
                 .sorted(Comparator.comparing(
                                 (InstanceState member) -> context.state().isLedBy(member.id()))
-                        .thenComparing(member -> !runsOn(context, member.id()) || member.spec().role() == DeclaredRole.DELAYED)
+                        .thenComparing(member ->
+                                !runsOn(context, member.id()) || member.spec().role() == DeclaredRole.DELAYED)
                         .thenComparing(member -> member.integrityOrNone().jobs().size())
                         .thenComparing(member -> member.spec().mayLead()))
                 .map(InstanceState::id)

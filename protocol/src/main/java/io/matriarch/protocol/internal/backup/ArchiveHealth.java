@@ -1,11 +1,11 @@
 package io.matriarch.protocol.internal.backup;
 
-import java.util.stream.Collectors;
-import io.matriarch.protocol.id.InstanceId;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The primary's comparison of its repositories with its own WAL position.
@@ -17,7 +17,10 @@ import java.util.Optional;
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ArchiveHealth(
-        List<Gap> gaps, Optional<String> backupNeeded, List<DamagedBackup> damagedBackups, Optional<Instant> archivedAt) {
+        List<Gap> gaps,
+        Optional<String> backupNeeded,
+        List<DamagedBackup> damagedBackups,
+        Optional<Instant> archivedAt) {
 
     public ArchiveHealth {
         gaps = List.copyOf(gaps);
@@ -52,13 +55,21 @@ public record ArchiveHealth(
         return damagedBackups.isEmpty()
                 ? Optional.empty()
                 : Optional.of("backups with checksum errors: %s; no backup expires until a sound one is taken"
-                        .formatted(damagedBackups.stream().map(DamagedBackup::label).collect(Collectors.joining(", "))));
+                        .formatted(damagedBackups.stream()
+                                .map(DamagedBackup::label)
+                                .collect(Collectors.joining(", "))));
     }
 
-/** @param source the instance whose files it has, where the backup names it */
-public record DamagedBackup(String label, Optional<String> source, Instant endedAt) {
+    /** @param source the instance whose files it has, where the backup names it */
+    public record DamagedBackup(String label, Optional<String> source, Instant endedAt) {
 
-public static DamagedBackup of(SystemArchive.StoredBackup stored) { return new DamagedBackup(stored.backup().label(), stored.source(), stored.backup().endedAt()); }
+        public static DamagedBackup of(SystemArchive.StoredBackup stored) {
+            return new DamagedBackup(
+                    stored.backup().label(), stored.source(), stored.backup().endedAt());
+        }
 
-public boolean isOf(InstanceId instance) { return source.equals(Optional.of(instance.value())); } }
+        public boolean isOf(InstanceId instance) {
+            return source.equals(Optional.of(instance.value()));
+        }
+    }
 }

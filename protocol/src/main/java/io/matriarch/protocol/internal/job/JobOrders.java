@@ -11,12 +11,18 @@ import java.util.List;
  * @param holdsExpiry for the primary: whether a backup is being restored, so that none may expire
  * @param damagedBackups of this standby's files, in repositories that only the primary may be able to read
  */
-public record JobOrders(List<SideJob> run, List<Preparation> prepared, List<SideJob> prepare, boolean holdsExpiry, List<ArchiveHealth.DamagedBackup> damagedBackups) {
+public record JobOrders(
+        List<SideJob> run,
+        List<Preparation> prepared,
+        List<SideJob> prepare,
+        boolean holdsExpiry,
+        List<ArchiveHealth.DamagedBackup> damagedBackups) {
 
     public static final JobOrders NONE = new JobOrders(List.of(), List.of(), List.of(), false, List.of());
 
     public JobOrders {
-        run = List.copyOf(run); damagedBackups = List.copyOf(damagedBackups);
+        run = List.copyOf(run);
+        damagedBackups = List.copyOf(damagedBackups);
         prepared = List.copyOf(prepared);
         prepare = List.copyOf(prepare);
     }
