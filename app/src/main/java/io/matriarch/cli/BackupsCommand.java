@@ -91,6 +91,7 @@ final class BackupsCommand extends ClientCommand {
                         stored.problem()
                                 .map("unusable: %s"::formatted)
                                 .or(() -> stored.gapFrom().map("its WAL has a gap from %s"::formatted))
+                                .or(() -> stored.whyNoStandby().map("not from a standby: %s"::formatted))
                                 .or(() -> stored.copiedFrom()
                                         .filter(source ->
                                                 !source.equals(stored.backup().instance()))

@@ -159,7 +159,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                 state.system().orElseThrow(),
                 15,
                 16 << 20,
-                List.of(new SystemArchive.StoredBackup(backup, timeline, false, Optional.empty())),
+                List.of(new SystemArchive.StoredBackup(backup, timeline, false, Optional.empty(), Optional.empty())),
                 List.of(),
                 List.of(new SystemArchive.WalRun(timeline, 2, 9, from, from.plus(Duration.ofDays(1)))));
         catalogs.put(

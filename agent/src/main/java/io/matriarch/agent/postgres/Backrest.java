@@ -241,7 +241,7 @@ public final class Backrest implements Backups {
         if (exited.errors().contains("failed to execute") || exited.code() == 127) {
             return "pgbackrest is not installed (Debian: apt-get install pgbackrest): nothing is archived";
         }
-        var said = BackrestInfo.brief(exited.errors()
+        var said = BackrestInfo.brief((exited.errors().contains("ERROR:") ? exited.errors() : exited.output())
                 .lines()
                 .dropWhile(line -> !line.contains("ERROR:"))
                 .collect(Collectors.joining("\n")));

@@ -1,8 +1,10 @@
 package io.matriarch.agent.postgres;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.agent.postgres.Stanza.Archive;
 import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.id.Lsn;
@@ -23,7 +25,11 @@ import java.util.stream.Stream;
 /** Reads what {@code pgbackrest info --output=json} says of one stanza. */
 final class BackrestInfo {
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    /** With a wrong passphrase, the message quotes raw bytes. */
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+            .build();
+
     private static final Pattern REFUSAL = Pattern.compile("<Code>(\\w+)</Code>");
     private static final int TIMELINE_DIGITS = 8;
     private static final long DEFAULT_SEGMENT_BYTES = 16L << 20;
@@ -52,8 +58,8 @@ final class BackrestInfo {
                         backup(node),
                         timeline(node),
                         node.path("error").asBoolean(),
-                        Optional.ofNullable(
-                                node.path("annotation").path("instance").textValue()))));
+                        annotation(node, BackrestBackup.INSTANCE),
+                        annotation(node, BackrestBackup.FALLBACK))));
         backups.sort(Comparator.comparing(kept -> kept.backup().endedAt()));
         return new Archive(
                 system.path("version").asText() + "-" + id,
@@ -81,6 +87,10 @@ final class BackrestInfo {
                         Quarantine.segmentName(timeline(backup), start, bytes).equals(name))
                 .findFirst()
                 .orElse(DEFAULT_SEGMENT_BYTES);
+    }
+
+    private static Optional<String> annotation(JsonNode backup, String key) {
+        return Optional.ofNullable(backup.path("annotation").path(key).textValue());
     }
 
     /** Those of {@code nodes} that belong to that system. */

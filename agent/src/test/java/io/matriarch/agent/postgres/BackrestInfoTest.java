@@ -83,4 +83,12 @@ class BackrestInfoTest {
                 HINT: has a stanza-create been performed?"""))
                 .isEqualTo("[FormatError] unable to load info file: HINT: has a stanza-create been performed?");
     }
+
+    @Test
+    void rawBytesInAMessageDoNotHideIt() {
+        assertThat(BackrestInfo.parse(REFUSED.replace("GET /pgsql", "\u0001"))
+                        .trouble()
+                        .orElseThrow())
+                .contains("SignatureDoesNotMatch");
+    }
 }

@@ -272,6 +272,7 @@ final class RestorePlannerTest {
                         new Lsn(segment * SEGMENT + 400)),
                 new Timeline(timeline),
                 damaged,
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -39,7 +39,8 @@ public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String
             int majorVersion,
             Optional<String> problem,
             Optional<String> gapFrom,
-            Optional<String> copiedFrom) {}
+            Optional<String> copiedFrom,
+            Optional<String> whyNoStandby) {}
 
     public static RecoveryBody of(RestorePlanner planner) {
         var ranges = RestorableRange.of(planner).stream()
@@ -62,7 +63,8 @@ public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String
                         plan.archive().major(),
                         plan.problem(),
                         Optional.of(plan.missing()).filter(_ -> plan.endsInGap()),
-                        plan.stored().source()))
+                        plan.stored().source(),
+                        plan.stored().whyNoStandby()))
                 .toList();
         return new RecoveryBody(ranges, backups, planner.problems());
     }

@@ -36,9 +36,14 @@ public record SystemArchive(
      *
      * @param damaged whether pgBackRest has found pages with a wrong checksum in it
      * @param source the instance whose files were copied, where the backup names it
+     * @param whyNoStandby why the primary was copied although a standby is declared
      */
     public record StoredBackup(
-            ArchiveReport.Backup backup, Timeline timeline, boolean damaged, Optional<String> source) {}
+            ArchiveReport.Backup backup,
+            Timeline timeline,
+            boolean damaged,
+            Optional<String> source,
+            Optional<String> whyNoStandby) {}
 
     /** Where a timeline has left its parent. */
     public record Fork(Timeline timeline, Timeline parent, Lsn at) {}
