@@ -156,18 +156,6 @@ public final class SampleEvents {
                 new InstanceRebuildRefused(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.KEEP), at(8)),
                 new InstanceRebuildStarted(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.CLONE), at(8)),
                 new ClusterReconfigured(ClusterSettings.defaults(), at(8)),
-                new JobStarted(
-                        operation(30),
-                        new SideJob.Drill(
-                                true, 2, List.of(new DrillSpec.Assertion(new DatabaseName("app"), "select true"))),
-                        List.of(CLUSTER.instance(9)),
-                        "restore the oldest backup",
-                        at(8)),
-                new BranchOpened(operation(31), CLUSTER.instance(9), 15_432, jobResult(), at(99), at(8)),
-                new JobEnded(operation(30), CLUSTER.instance(9), "drill", jobResult(), false, at(8)),
-                new ArchiveGapFound(
-                        CLUSTER.instance(9), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), at(8)),
-                new PageDamageChanged(CLUSTER.instance(9), Optional.of("checksum failure in database app"), at(8)),
                 new ClusterPaused(at(9)),
                 new CommandRefused("switchover", "paused", "pg-test is paused", at(10)),
                 new ClusterResumed(at(11)),
@@ -319,7 +307,19 @@ public final class SampleEvents {
                         at(31)),
                 new HandoverEnded(
                         operation(21), HandoverKind.FROM_PATRONI, Optional.of("superseded by a release"), at(31)),
-                new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(8)),
+                new JobStarted(
+                        operation(30),
+                        new SideJob.Drill(
+                                true, 2, List.of(new DrillSpec.Assertion(new DatabaseName("app"), "select true"))),
+                        List.of(CLUSTER.instance(9)),
+                        "restore the oldest backup",
+                        at(31)),
+                new BranchOpened(operation(31), CLUSTER.instance(9), 15_432, jobResult(), at(99), at(31)),
+                new JobEnded(operation(30), CLUSTER.instance(9), "drill", jobResult(), false, at(31)),
+                new ArchiveGapFound(
+                        CLUSTER.instance(9), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), at(31)),
+                new PageDamageChanged(CLUSTER.instance(9), Optional.of("checksum failure in database app"), at(31)),
+                new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(31)),
                 new ClusterRemovalStarted(operation(7), false, at(31)),
                 new ClusterRemoved(operation(7), false, at(32)));
     }
