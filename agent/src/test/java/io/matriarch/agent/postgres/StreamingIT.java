@@ -305,7 +305,8 @@ class StreamingIT {
             assertThat(herd.member(2).server().inspect()).isEqualTo(before);
             try (var files = Files.list(herd.member(2).home().directory())) {
                 assertThat(files.map(file -> file.getFileName().toString()))
-                        .containsExactlyInAnyOrder("data", "logs", "secrets", "slots", "sockets", "wal-position");
+                        .containsExactlyInAnyOrder(
+                                "data", "logs", "page-damage-cleared", "secrets", "slots", "sockets", "wal-position");
             }
         }
     }
