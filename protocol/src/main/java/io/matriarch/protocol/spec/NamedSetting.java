@@ -61,7 +61,11 @@ public record NamedSetting<T>(
             CrossZoneSync.RULE,
             CrossZoneSync::of);
 
-    public static final NamedSetting<String> PREFERRED_ZONE = declare(
+    public static final NamedSetting<Boolean> SYNC_STRICT = declare("pg_sync_strict", "true", "In quorum mode, whether commits wait while no synchronous standby is left.", "true or false", NamedSetting::flag);
+
+public static final NamedSetting<Integer> SYNC_NODE_COUNT = declare("pg_sync_node_count", "", "In quorum mode, how many standbys acknowledge each commit; by default half of them, rounded up.", "an integer from 1 to 99", text -> matching("[1-9]\\d?").apply(text).map(Integer::parseInt));
+
+public static final NamedSetting<String> PREFERRED_ZONE = declare(
             "pg_preferred_zone",
             "",
             "The `zone` whose standbys are promoted first.",
@@ -170,14 +174,18 @@ public record NamedSetting<T>(
             "16 hexadecimal digits",
             matching("[0-9a-f]{16}"));
 
-    /** False for one that the orchestrator sets, and that an inventory cannot declare. */
+    public static final NamedSetting<String> MEMBER_NAMES = declare("patroni_names", "", "The `patroni_name` of each instance that has one.", "a list such as pg-test-1=pgnode01,pg-test-2=pgnode02", matching(".+"));
+
+public static final NamedSetting<String> HOST_NAMES = declare("host_names", "", "The address of each host name in the inventory, as last resolved.", "a list such as db1.example.com=10.10.10.11", matching(".+"));
+
+/** False for one that the orchestrator sets, and that an inventory cannot declare. */
     public boolean isInventoryKey() {
-        return !equals(SECRETS_REVISION);
+        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES).contains(this);
     }
 
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
-        return List.of(CROSS_ZONE_SYNC, PREFERRED_ZONE, TLS, TLS_NAMES, REST_TLS, REST_USER, SECRETS_REVISION)
+        return List.of(CROSS_ZONE_SYNC, PREFERRED_ZONE, TLS, TLS_NAMES, REST_TLS, REST_USER, SECRETS_REVISION, SYNC_STRICT, SYNC_NODE_COUNT, MEMBER_NAMES, HOST_NAMES)
                 .contains(this);
     }
 
