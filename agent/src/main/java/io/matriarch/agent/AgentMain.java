@@ -171,8 +171,7 @@ public final class AgentMain {
                         InstantSource.system());
                 var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data(), agent), waiting);
                 var sidecars = new SidecarKeeper(home.directory(), account, waiting, troubles);
-                var claims = new EtcdAddressKey(
-                        config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
+                var claims = EtcdAddressKey.of(config, admission, ticker);
                 var address = new AddressKeeper(config.instance(), claims, ticker, troubles);
                 var etcd = new EtcdUpkeep(lease, claims::compacts, troubles, ticker, Pause.real());
                 var callbacks = new CallbackRunner(config.instance(), home.directory(), account, troubles);
@@ -227,7 +226,8 @@ public final class AgentMain {
     private static AgentFiles open(
             AgentConfig config, Home home, List<ProcessHandle> replaced, LeaderLease lease, Waiting waiting)
             throws IOException {
-        var base = Path.of(config.baseDirectory());
+        lease.configure(config.settings());
+var base = Path.of(config.baseDirectory());
         for (var old : replaced) {
             AgentReplacement.prepare(config, home, lease, waiting);
             AgentReplacement.end(old, config, waiting);

@@ -121,7 +121,7 @@ final class AgentProcess {
                 var certificates = watchCertificates(snapshot::get);
                 var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
                 var control = ControlServer.start(socket, welcome(), input -> {
-                    beginHttps(input, port);
+                    configureAhead(input, port);
                     calls.hear(input);
                     integrity.ifPresent(link -> link.hear(input));
                     if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
@@ -174,9 +174,7 @@ final class AgentProcess {
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
         var inquiry = new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served);
         return RestServer.start(
-                        new InetSocketAddress(
-                                InetAddress.ofLiteral(config.address().value()),
-                                config.settings().restPort()),
+                        RestServer.addressOf(config),
                         https,
                         snapshot,
                         inquiry,
@@ -185,11 +183,8 @@ final class AgentProcess {
     }
 
     /** Before the agent sees that configuration: once it has confirmed it, the other members check this port over HTTPS. */
-    private void beginHttps(Input input, RestPort port) {
-        if (input instanceof Input.Received(var _, ToAgent.Configure(var next)) && https.begin(next)) {
-            HttpsListener.warmUp(https);
-            port.reopen();
-        }
+    private void configureAhead(Input input, RestPort port) {
+        if (input instanceof Input.Received(var _, ToAgent.Configure(var next))) { lease.configure(next.settings()); if (https.begin(next)) { HttpsListener.warmUp(https); port.reopen(); } }
     }
 
     private CertificateWatch watchCertificates(Supplier<Optional<Snapshot>> snapshot) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.postgres.AdoptedServer;
 import io.matriarch.agent.postgres.DataLocation;
@@ -109,7 +110,8 @@ final class Takeover {
         if (lease.shown(List.of("leader"), ETCD_CALL).isEmpty()) {
             throw new IOException("etcd is unreachable from this host: " + config.etcdEndpoints());
         }
-        server.prepare(plan.assignment() instanceof Assignment.Lead);
+        new Https(config).check();
+server.prepare(plan.assignment() instanceof Assignment.Lead lead && lead.upstream().isEmpty());
         var watchdog = startWatchdog();
         if (plan.stopsPatroni()) {
             runScript("check-patroni", () -> {});
@@ -123,7 +125,7 @@ final class Takeover {
         }
         var pledge = Pledge.NONE.accept(plan.assignment());
         if (plan.assignment() instanceof Assignment.Lead lead) {
-            server.takeAsPrimary(plan.synchronousStandbyNames());
+            if (lead.upstream().isPresent()) { server.createSlots(); server.takeAsStandby(StandbyLeading.server(lead.upstream().get())); } else { server.takeAsPrimary(plan.synchronousStandbyNames()); }
             pledge = pledge.withLease(acquire(lead));
         } else {
             server.takeAsStandby(AgentDecider.followed(plan.assignment()).orElseThrow());

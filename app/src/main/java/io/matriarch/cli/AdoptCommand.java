@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch adopt pg-test.yml --dry-run",
             "  matriarch adopt pg-test.yml",
             "",
-            "With --out it only reads, and writes the cluster's inventory. The server must be able to log in to every host."
+            "With --out it only reads, and writes the cluster's inventory. `matriarch prepare --patroni URL` lets the server log in to every host."
         })
 final class AdoptCommand extends ChangeCommand {
 
@@ -107,7 +107,7 @@ final class AdoptCommand extends ChangeCommand {
             throw CliFailure.failed("%s already exists; remove it or choose another --out".formatted(target));
         }
         var servers = patroni != null
-                ? PatroniMembers.at(patroni)
+                ? new PatroniMembers(patroni, options.forText(shell())::say).servers()
                 : new SurveyRequest(
                         Optional.ofNullable(hosts).orElseThrow(), Optional.ofNullable(port), Optional.empty());
         var request = new SurveyRequest(

@@ -48,9 +48,8 @@ public final class HandoverCommands {
     }
 
     private static Decision release(ClusterState state, ClusterCommand.Release command, Instant now, IdGenerator ids) {
-        var obstacle = obstacleToRelease(state, command);
-        if (obstacle.isPresent()) {
-            return new Decision.Refused(new Refusal.NotReady(state.name(), obstacle.get()));
+        if (state.suspicion().isPresent()) {
+            return new Decision.Refused(new Refusal.NotReady(state.name(), "its primary is unhealthy"));
         }
         var pause = state.handsOff().isPresent()
                 ? new Decision.Accepted(Optional.empty(), List.of())
@@ -60,13 +59,7 @@ public final class HandoverCommands {
                 : pause;
     }
 
-    private static Optional<String> obstacleToRelease(ClusterState state, ClusterCommand.Release command) {
-        if (state.suspicion().isPresent()) {
-            return Optional.of("its primary is unhealthy");
-        }
-        return Optional.of("it is a standby cluster, which cannot be released to Patroni")
-                .filter(_ -> command.toPatroni() && state.isStandby());
-    }
+
 
     static HandoverKind kindOf(ClusterCommand.Release command) {
         return command.toPatroni() ? HandoverKind.TO_PATRONI : HandoverKind.TO_REPLICATION;

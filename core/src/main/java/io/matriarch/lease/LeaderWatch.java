@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import java.util.List;
@@ -17,6 +18,9 @@ public interface LeaderWatch extends AutoCloseable {
      */
     Subscription watch(
             ClusterName cluster, String namespace, List<String> declaredEndpoints, Consumer<LeaderKey> listener);
+
+/** The same in the etcd that {@code settings} name, which may be external. */
+default Subscription watch(ClusterName cluster, ClusterSettings settings, Consumer<LeaderKey> listener) { return watch(cluster, settings.namespace(), settings.etcdEndpoints(), listener); }
 
     @Override
     void close();

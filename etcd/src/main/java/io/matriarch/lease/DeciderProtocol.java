@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import java.util.function.Function;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderSnapshot.Stored;
@@ -42,7 +43,10 @@ public final class DeciderProtocol {
     private final List<Operation> reads = new ArrayList<>();
 
     /** @param members whose keys are read with each view */
-    public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members) {
+    public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members) { this(keys, members, InstanceId::value); }
+
+/** @param names of the members in Patroni's keys */
+public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members, Function<InstanceId, String> names) {
         this.keys = keys;
         this.members = List.copyOf(members);
         reads.addAll(new LeaderTransactions(keys.cluster()).read().then());
@@ -50,7 +54,7 @@ public final class DeciderProtocol {
                 .map(Operation.Read::new)
                 .forEach(reads::add);
         for (var member : members) {
-            reads.add(new Operation.Read(keys.cluster().member(member)));
+            reads.add(new Operation.Read(keys.cluster().member(names.apply(member))));
             reads.add(new Operation.Read(keys.report(member)));
         }
     }

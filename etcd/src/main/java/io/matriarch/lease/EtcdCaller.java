@@ -1,5 +1,9 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.agent.EtcdAccess;
+import java.util.function.Function;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,5 +31,11 @@ public interface EtcdCaller {
     interface Source {
         /** @param declaredEndpoints as in {@link LeaderWatch#watch} */
         EtcdCaller of(List<String> declaredEndpoints);
+
+/** For the etcd that {@code settings} name, which may be external. */
+default EtcdCaller of(ClusterName cluster, ClusterSettings settings) { return of(settings.etcdEndpoints()); }
+
+/** Does {@code work} in an external etcd, with credentials that are not stored yet. */
+default <T> T trying(List<String> endpoints, EtcdAccess access, Function<EtcdCaller, T> work) { return work.apply(of(endpoints)); }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
@@ -49,7 +50,9 @@ public final class EtcdLeaderLease implements LeaderLease {
         return new EtcdLeaderLease(channels, namespace, other, ticker);
     }
 
-    @Override
+    @Override public void configure(ClusterSettings settings) { protocol.configure(settings); }
+
+@Override
     public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
         return channels.result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, patience));
     }

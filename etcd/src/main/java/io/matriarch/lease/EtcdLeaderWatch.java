@@ -1,5 +1,8 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.agent.EtcdAccess;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.Ticker;
 import java.util.HashMap;
@@ -13,7 +16,8 @@ import java.util.function.Consumer;
 public final class EtcdLeaderWatch implements LeaderWatch {
 
     private final EtcdChoice choice;
-    private final Ticker ticker;
+    private final Function<List<String>, EtcdAdmission> admissions;
+private final Ticker ticker;
     private final Map<List<String>, EtcdChannels> channels = new ConcurrentHashMap<>();
     private final Map<EtcdChannels, EtcdCaller> callers = new ConcurrentHashMap<>();
     private final Set<ClusterWatch> running = ConcurrentHashMap.newKeySet();
@@ -24,8 +28,12 @@ public final class EtcdLeaderWatch implements LeaderWatch {
     private record Scope(EtcdChannels etcd, String namespace) {}
 
     /** Connects to nothing yet. */
-    public EtcdLeaderWatch(EtcdChoice choice, Ticker ticker) {
-        this.choice = choice;
+    public EtcdLeaderWatch(EtcdChoice choice, Ticker ticker) { this(choice, choice::admission, ticker); }
+
+/** For an external etcd. {@code access} is asked before each new connection, and may block. */
+public static EtcdLeaderWatch external(Supplier<EtcdAccess> access, Ticker ticker) { return new EtcdLeaderWatch(new EtcdChoice(List.of()), _ -> new EtcdAdmission(EtcdAccess.OPEN, access), ticker); }
+
+private EtcdLeaderWatch(EtcdChoice choice, Function<List<String>, EtcdAdmission> admissions, Ticker ticker) { this.choice = choice; this.admissions = admissions;
         this.ticker = ticker;
     }
 
@@ -51,7 +59,7 @@ public final class EtcdLeaderWatch implements LeaderWatch {
 
     private EtcdChannels channelsOf(List<String> declaredEndpoints) {
         return channels.computeIfAbsent(
-                choice.urls(declaredEndpoints), urls -> new EtcdChannels(urls, choice.admission(declaredEndpoints)));
+                choice.urls(declaredEndpoints), urls -> new EtcdChannels(urls, admissions.apply(declaredEndpoints)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
@@ -184,4 +185,7 @@ public interface LeaderLease extends AutoCloseable {
             Duration memberTtl,
             Optional<LeaseHandle> leader,
             SortedMap<String, String> clusterKeys) {}
+
+/** Takes the members' names from the cluster's latest settings. This instance's own never changes. */
+default void configure(ClusterSettings settings) {}
 }

@@ -1,5 +1,7 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderSnapshot.Stored;
@@ -15,6 +17,7 @@ public final class LeaderTransactions {
     private final LeaderKeys keys;
     private final List<Operation> readAll;
     private final EtcdTransaction read;
+private volatile MemberNames names = MemberNames.NONE;
 
     public LeaderTransactions(LeaderKeys keys) {
         this.keys = keys;
@@ -26,7 +29,12 @@ public final class LeaderTransactions {
         this.read = new EtcdTransaction(List.of(), readAll, List.of());
     }
 
-    /** Reads leader, epoch and standbys as of one revision; linearizable, as all reads here. */
+    void use(MemberNames latest) { names = latest; }
+
+/** What the keys that Patroni's tools read call the instance with that id. */
+String shown(String instance) { return names.equals(MemberNames.NONE) ? instance : names.nameOf(InstanceId.parse(instance)); }
+
+/** Reads leader, epoch and standbys as of one revision; linearizable, as all reads here. */
     public EtcdTransaction read() {
         return read;
     }
@@ -39,8 +47,8 @@ public final class LeaderTransactions {
         var writes = new ArrayList<Operation>();
         writes.add(new Operation.Write(keys.epoch(), record.text(), 0));
         standbys.ifPresent(
-                set -> writes.add(new Operation.Write(keys.standbys(), StandbyKey.text(set, record.takenBy()), 0)));
-        writes.add(new Operation.Write(keys.leader(), record.takenBy(), leaseId));
+                set -> writes.add(new Operation.Write(keys.standbys(), StandbyKey.text(set, shown(record.takenBy()), names), 0)));
+        writes.add(new Operation.Write(keys.leader(), shown(record.takenBy()), leaseId));
         return new EtcdTransaction(
                 List.of(
                         new Condition.Unchanged(keys.leader(), seen.leaderRevision()),
@@ -54,10 +62,10 @@ public final class LeaderTransactions {
     EtcdTransaction recordStandbys(EpochRecord leader, StandbyRecord next, long seen) {
         return new EtcdTransaction(
                 List.of(
-                        new Condition.Says(keys.leader(), leader.takenBy()),
+                        new Condition.Says(keys.leader(), shown(leader.takenBy())),
                         new Condition.Says(keys.epoch(), leader.text()),
                         new Condition.Unchanged(keys.standbys(), seen)),
-                List.of(new Operation.Write(keys.standbys(), StandbyKey.text(next, leader.takenBy()), 0)),
+                List.of(new Operation.Write(keys.standbys(), StandbyKey.text(next, shown(leader.takenBy()), names), 0)),
                 readAll);
     }
 
@@ -65,7 +73,7 @@ public final class LeaderTransactions {
     EtcdTransaction recordLag(EpochRecord leader, boolean ahead, LeaderSnapshot seen) {
         return new EtcdTransaction(
                 List.of(
-                        new Condition.Says(keys.leader(), leader.takenBy()),
+                        new Condition.Says(keys.leader(), shown(leader.takenBy())),
                         new Condition.Says(keys.epoch(), leader.text()),
                         new Condition.Unchanged(keys.ahead(), seen.aheadRevision())),
                 List.of(new Operation.Write(keys.ahead(), ahead ? leader.takenBy() : "", 0)),
@@ -76,7 +84,7 @@ public final class LeaderTransactions {
     EtcdTransaction writeAsLeader(EpochRecord record, SortedMap<String, String> values) {
         return new EtcdTransaction(
                 List.of(
-                        new Condition.Says(keys.leader(), record.takenBy()),
+                        new Condition.Says(keys.leader(), shown(record.takenBy())),
                         new Condition.Says(keys.epoch(), record.text())),
                 values.entrySet().stream()
                         .<Operation>map(value -> new Operation.Write(keys.named(value.getKey()), value.getValue(), 0))
@@ -106,15 +114,19 @@ public final class LeaderTransactions {
 
     /** What {@link #read}, or {@link #take} in vain, has read. */
     public static LeaderSnapshot snapshot(EtcdTransaction.Answer answer) {
-        return new LeaderSnapshot(
-                answer.read().get(0),
+        return new LeaderSnapshot(answer.read().get(0).map(leader -> answer.read().get(1).flatMap(epoch -> withId(leader, epoch)).orElse(leader)),
                 answer.read().get(1),
                 answer.read().get(2),
                 answer.revision(),
                 answer.read().stream().skip(3).findFirst().flatMap(ahead -> ahead));
     }
 
-    /** What {@link #readOne} has read. */
+    /** The leader key may hold a {@code patroni_name}. If {@link #take} wrote it, the epoch key has the same revision and the instance's id. */
+private static Optional<Stored> withId(Stored leader, Stored epoch) {
+return leader.modRevision() != epoch.modRevision() || epoch.value().endsWith(" " + leader.value()) ? Optional.empty() : EpochRecord.parse(epoch.value()).map(record -> new Stored(record.takenBy(), leader.modRevision(), leader.leaseId()));
+}
+
+/** What {@link #readOne} has read. */
     static Optional<Stored> one(EtcdTransaction.Answer answer) {
         return answer.read().getFirst();
     }

@@ -1,5 +1,7 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.lease.EtcdReply.Answer;
 import io.matriarch.lease.EtcdReply.NoSuchLease;
 import io.matriarch.lease.EtcdReply.Silence;
@@ -45,8 +47,10 @@ public final class LeaseProtocol {
         this.self = self.value();
         var keys = LeaderKeys.of(namespace, self.cluster());
         this.transactions = new LeaderTransactions(keys);
-        this.member = new MemberKey(transactions, keys.member(self));
-    }
+        this.member = new MemberKey(transactions, () -> keys.member(transactions.shown(self.value()))); }
+
+/** As {@link LeaderLease#configure}. */
+public void configure(ClusterSettings settings) { transactions.use(MemberNames.of(settings, InstanceId.parse(self))); }
 
     /** As {@link LeaderLease#acquire}. */
     public LeaseStep<Acquisition> acquire(Epoch epoch, Claim claim, Duration ttl) {

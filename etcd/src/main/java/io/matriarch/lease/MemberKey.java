@@ -19,13 +19,13 @@ import java.util.function.Supplier;
 final class MemberKey {
 
     private final LeaderTransactions transactions;
-    private final String key;
+    private final Supplier<String> key;
 
     private Optional<MemberLease> lease = Optional.empty();
     private Optional<LeaseHandle> writtenAs = Optional.empty();
     private SortedMap<String, String> written = new TreeMap<>();
 
-    MemberKey(LeaderTransactions transactions, String key) {
+    MemberKey(LeaderTransactions transactions, Supplier<String> key) {
         this.transactions = transactions;
         this.key = key;
     }
@@ -39,7 +39,7 @@ final class MemberKey {
             return grantAndWrite(publication);
         }
         var leaseId = kept.get().id();
-        return new LeaseStep.KeepAlive<>(leaseId, LeaderTransactions.readOne(key), reply -> switch (reply) {
+        return new LeaseStep.KeepAlive<>(leaseId, LeaderTransactions.readOne(key.get()), reply -> switch (reply) {
             case Answer<LeaseStep.Beat>(var beat) -> {
                 if (beat.remaining() <= 0) {
                     yield grantAndWrite(publication);
@@ -77,7 +77,7 @@ final class MemberKey {
     }
 
     private LeaseStep<Boolean> write(Publication publication, long leaseId, Supplier<LeaseStep<Boolean>> then) {
-        return transact(LeaderTransactions.write(key, publication.member(), leaseId), then);
+        return transact(LeaderTransactions.write(key.get(), publication.member(), leaseId), then);
     }
 
     private LeaseStep<Boolean> publishCluster(Publication publication) {

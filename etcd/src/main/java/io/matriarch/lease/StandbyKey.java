@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.internal.member.MemberNames;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -25,12 +26,16 @@ public final class StandbyKey {
 
     private StandbyKey() {}
 
-    static String text(StandbyRecord record, String leader) {
+    static String text(StandbyRecord record, String leader) { return text(record, leader, MemberNames.NONE); }
+
+/** Where members have other names, Patroni's field has those, and {@code instances} the ids. */
+static String text(StandbyRecord record, String leader, MemberNames names) {
         var root = JSON.createObjectNode();
         root.put("leader", leader);
         var current = record.current();
         root.put("quorum", current.standbys().size() - current.acknowledgements());
         write(root, current);
+if (!names.equals(MemberNames.NONE)) { root.set("instances", root.get("sync_standby")); root.put("sync_standby", current.standbys().stream().map(names::nameOf).collect(Collectors.joining(","))); }
         root.put("epoch", record.epoch().value());
         var former = root.putArray("former");
         record.former().forEach(set -> write(former.addObject(), set));
@@ -58,7 +63,7 @@ public final class StandbyKey {
     }
 
     private static StandbySet set(JsonNode node) {
-        var names = node.path("sync_standby").asText();
+        var names = node.path(node.has("instances") ? "instances" : "sync_standby").asText();
         var standbys = names.isEmpty()
                 ? List.<InstanceId>of()
                 : Arrays.stream(names.split(",", -1)).map(InstanceId::parse).toList();

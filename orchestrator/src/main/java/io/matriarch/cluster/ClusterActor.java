@@ -596,7 +596,7 @@ public final class ClusterActor
             var told = new AtomicReference<LeaderKey>();
             watch = Optional.of(surroundings
                     .leaders()
-                    .watch(name, state.settings().namespace(), state.settings().etcdEndpoints(), key -> {
+                    .watch(name, state.settings(), key -> {
                         // A watch that polls says the same again and again.
                         if (!key.equals(told.getAndSet(key))) {
                             self.tell(new KeySeen(key, life));

@@ -96,7 +96,7 @@ final class DeciderKey {
     /** @param inActor runs a step in the actor's turn, after which the actor reacts */
     DeciderKey(EtcdCaller.Source source, ClusterState state, Ticker ticker, Consumer<Runnable> inActor) {
         var settings = state.settings();
-        this.etcd = source.of(settings.etcdEndpoints());
+        this.etcd = source.of(state.name(), settings);
         this.protocol =
                 new DeciderProtocol(new DeciderKeys(LeaderKeys.of(settings.namespace(), state.name())), List.of());
         this.ticker = ticker;

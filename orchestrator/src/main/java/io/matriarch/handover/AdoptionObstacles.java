@@ -1,5 +1,7 @@
 package io.matriarch.handover;
 
+import io.matriarch.protocol.spec.SslMode;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -63,7 +65,7 @@ final class AdoptionObstacles {
                 survey.isSynchronous() && settings.rpoBytes() > 0,
                 "replication is synchronous, but pg_rpo is not 0" + LATER);
         refuseIf(
-                !survey.isSynchronous() && settings.rpoBytes() == 0,
+                !survey.isSynchronous() && !survey.isStandbyCluster() && settings.rpoBytes() == 0,
                 "pg_rpo is 0, but replication is asynchronous" + LATER);
         refuseIf(
                 settings.usesTls() || settings.usesHttps(),
@@ -72,11 +74,18 @@ final class AdoptionObstacles {
         refuseIf(
                 settings.around().virtualAddress().isPresent(),
                 "pg_vip_enabled would move an address that may be in use" + LATER);
-        refuseIf(
-                settings.inside().upstream().isPresent()
-                        || settings.inside().origin().isPresent(),
-                "pg_upstream on the primary and pg_pitr are for new clusters only");
-    }
+        refuseIf(settings.inside().origin().isPresent(), "pg_pitr is for new clusters only");
+refuseIf(settings.inside().upstream().isPresent() != survey.isStandbyCluster(), "the primary must have pg_upstream exactly if this is a standby cluster");
+settings.inside().upstream().filter(_ -> survey.isStandbyCluster()).ifPresent(upstream -> checkUpstream(upstream, settings)); }
+
+private void checkUpstream(UpstreamSpec upstream, ClusterSettings settings) {
+var leader = survey.primary();
+var host = leader.server().upstream().orElseThrow();
+refuseIf((!isName(host) && !host.equals(upstream.address().value())) || !leader.server().upstreamPort().equals(Optional.of(upstream.port())), "pg_upstream is %s, but the leader streams from %s:%d%s".formatted(upstream, host, leader.server().upstreamPort().orElse(0), LATER));
+refuseIf(!settings.declared(NamedSetting.UPSTREAM_SLOT).orElse("").equals(leader.setting("primary_slot_name")), "pg_upstream_slot must be '%s', the slot by which the leader streams".formatted(leader.setting("primary_slot_name")));
+refuseIf(!leader.server().user().equals(Optional.of(settings.inside().replicationRole().value())), "a standby cluster cannot create a role: it must stream as pg_replication_username, which must not be a superuser"); }
+
+private static boolean isName(String host) { return !host.matches("[0-9.]+|.*:.*"); }
 
     private void checkReplicationRole(Optional<Secret> declared) {
         var name = spec.settings().inside().replicationRole().value();
@@ -136,16 +145,16 @@ final class AdoptionObstacles {
                 "its system identifier differs from the primary's");
         refuseIf(server.standby() && server.upstream().isEmpty(), "the standby is not streaming");
         refuseIf(
-                !server.standby() && !instance.role().mayLead(),
+                host.equals(survey.primary()) && !instance.role().mayLead(),
                 "it is the primary, but its pg_role is never promoted");
         refuseIf(
-                server.standby() && host.isDelayed() != instance.delay().isPresent(),
+                server.standby() && host.isDelayed() != instance.delay().or(() -> settings.inside().upstream().flatMap(UpstreamSpec::delay).filter(_ -> host.equals(survey.primary()) || host.isDelayed())).isPresent(),
                 "recovery_min_apply_delay is %s; pg_role must be delayed exactly if there is a delay"
                         .formatted(host.setting("recovery_min_apply_delay")));
         CHANGED_BY_RELOAD.forEach(name -> refuseIf(
                 server.commandLine().contains(name),
                 name + " is on PostgreSQL's command line, where no reload can change it"));
-        checkRoom(host);
+        checkRoom(host); checkReplication(host, settings);
         refuseIf(
                 server.standby()
                         && settings.value(NamedSetting.SLOT_SYNC).orElseThrow()
@@ -154,18 +163,26 @@ final class AdoptionObstacles {
                         .formatted(survey.uncopiedLogicalSlots(), LATER));
         settings.parameters()
                 .forEach((name, value) -> refuseIf(
-                        Stream.of(host.setting(name), server.configured().get(name))
+                        Stream.of(survey.afterAdoption(name, host.setting(name)), server.configured().get(name))
                                 .noneMatch(value::equalsIgnoreCase),
                         "pg_parameters.%s is '%s', but the server has '%s'%s"
                                 .formatted(name, value, host.setting(name), LATER)));
         refuseIf(
                 host.patroni().isPresent() != survey.patroni().isPresent(),
                 "Patroni must run on all hosts or on none, as on the primary");
-        host.patroni().ifPresent(patroni -> check(host, patroni));
+        host.patroni().ifPresent(patroni -> check(host, patroni, settings));
         found.subList(before, found.size()).replaceAll(why -> host.address() + ": " + why);
     }
 
-    /** The new slots exist beside the old ones for a while, and a promotion takes one more. */
+    private void checkReplication(HostSurvey host, ClusterSettings settings) {
+var awaited = host.setting(ClusterSurvey.AWAITED_SLOTS);
+var renamed = survey.afterAdoption(ClusterSurvey.AWAITED_SLOTS, awaited);
+refuseIf(!renamed.equals(awaited) && !(renamed.equals(settings.parameters().get(ClusterSurvey.AWAITED_SLOTS)) && awaited.equals(host.server().configured().get(ClusterSurvey.AWAITED_SLOTS))), "synchronized_standby_slots names slots that the adoption replaces; declare it as '%s' in pg_parameters, and do not set it by ALTER SYSTEM".formatted(renamed));
+var mode = host.equals(survey.primary()) ? NamedSetting.UPSTREAM_SSLMODE : NamedSetting.REPLICATION_SSLMODE;
+refuseIf(settings.value(mode).equals(Optional.of(SslMode.VERIFY_FULL)) && host.server().upstream().filter(AdoptionObstacles::isName).isPresent(), "it verifies its upstream by host name, and Matriarch connects by address; set %s: verify-ca".formatted(mode.key()));
+refuseIf(settings.declared(NamedSetting.REPLICATION_SSLMODE).isPresent() && !host.setting("ssl").equals("on"), "pg_replication_sslmode requires ssl = on"); }
+
+/** The new slots exist beside the old ones for a while, and a promotion takes one more. */
     private void checkRoom(HostSurvey host) {
         var present = Stream.of(host, survey.primary())
                 .flatMap(one -> one.server().slots().stream().map(HostSurvey.Slot::name));
@@ -175,15 +192,14 @@ final class AdoptionObstacles {
         refuseIf(limit < needed, "max_replication_slots is %d, and the adoption needs %d".formatted(limit, needed));
     }
 
-    private void check(HostSurvey host, Patroni patroni) {
+    private void check(HostSurvey host, Patroni patroni, ClusterSettings settings) {
         found.addAll(patroni.problems());
         refuseIf(
                 patroni.restPort() != spec.settings().restPort(),
                 "patroni_port is %d, but Patroni listens on %d"
                         .formatted(spec.settings().restPort(), patroni.restPort()));
         refuseIf(
-                patroni.https(),
-                "Patroni's REST API uses HTTPS, and its health checks would fail; remove restapi.certfile first");
+                patroni.https() != settings.servesHttps(), "health checks would fail: patroni_certfile and patroni_keyfile must be Patroni's restapi.certfile and restapi.keyfile");
         refuseIf(
                 host.setting("stats_temp_directory").endsWith(".pg_stat_tmp"),
                 "systemd deletes stats_temp_directory when Patroni stops; reset that parameter first");

@@ -1,5 +1,8 @@
 package io.matriarch.handover;
 
+import java.util.ArrayList;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
@@ -21,22 +24,25 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     static ClusterKeys of(EtcdCaller.Source source, ClusterName cluster, ClusterSettings settings) {
-        return new ClusterKeys(source.of(settings.etcdEndpoints()), LeaderKeys.of(settings.namespace(), cluster));
+        return new ClusterKeys(source.of(cluster, settings), LeaderKeys.of(settings.namespace(), cluster));
     }
 
-    Optional<String> leader() {
+    /** The value of the leader key in an external etcd, read with credentials that are not stored yet. */
+static Optional<String> leader(EtcdCaller.Source source, ClusterSpec spec, EtcdAccess access) { return source.trying(spec.settings().etcdEndpoints(), access, etcd -> new ClusterKeys(etcd, LeaderKeys.of(spec.settings().namespace(), spec.name())).leader()); }
+
+Optional<String> leader() {
         return transact(List.of(new Operation.Read(keys.leader())))
                 .read()
                 .getFirst()
                 .map(LeaderSnapshot.Stored::value);
     }
 
-    /** Those that Patroni would take for its own. The epoch stays, for it must never go back. */
-    void deleteLeaderAndMembers() {
-        transact(Stream.of(keys.leader(), keys.standbys(), keys.ahead(), keys.prefix() + "members/")
-                .<Operation>map(Operation.DeletePrefix::new)
-                .toList());
-    }
+/** Those that Patroni would take for its own. The epoch stays, for it must never go back. */
+void delete(boolean leader, boolean members) {
+var prefixes = new ArrayList<>(List.of(keys.standbys(), keys.ahead()));
+if (leader) { prefixes.add(keys.leader()); }
+if (members) { prefixes.add(keys.prefix() + "members/"); }
+transact(prefixes.stream().<Operation>map(Operation.DeletePrefix::new).toList()); }
 
     private EtcdTransaction.Answer transact(List<Operation> operations) {
         var done = new CompletableFuture<EtcdReply<EtcdTransaction.Answer>>();

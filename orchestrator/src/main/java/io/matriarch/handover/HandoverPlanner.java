@@ -1,5 +1,6 @@
 package io.matriarch.handover;
 
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
@@ -55,4 +56,7 @@ public interface HandoverPlanner {
 
     /** Returns what an operator should know of the release. */
     List<String> release(ClusterState state, boolean toPatroni);
+
+/** Fails unless the external etcd of {@code spec} lets {@code access} read its leader key. */
+default void checkEtcd(ClusterSpec spec, EtcdAccess access) {}
 }

@@ -1,5 +1,9 @@
 package io.matriarch.handover;
 
+import java.util.stream.Collectors;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.util.Optional;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.cluster.Assignments;
 import io.matriarch.cluster.HandoverProgress.Outcome;
 import io.matriarch.cluster.HandoverWork;
@@ -41,7 +45,7 @@ public final class HandoverSteps implements HandoverWork {
      *
      * @param userSlots the primary's slots that are not a member's
      */
-    record Changes(String system, SortedMap<String, String> parameters, List<String> userSlots, boolean synchronous) {}
+    record Changes(String system, SortedMap<String, String> parameters, List<String> userSlots, boolean synchronous, boolean strict, Optional<Integer> nodeCount, Optional<UpstreamSpec> upstream) {}
 
     private final Hosts hosts;
     private final EtcdCaller.Source etcd;
@@ -127,7 +131,7 @@ public final class HandoverSteps implements HandoverWork {
             case START_PATRONI ->
                 primaryFirst(state)
                         .forEach(host ->
-                                hosts.run(host, hasPrimary(state) ? "start-patroni" : "start-patroni-without-primary"));
+                                hosts.remote().run(host, hasPrimary(state) ? "start-patroni" : "start-patroni-without-primary", state.isStandby() && state.isLedBy(host.instance()) ? List.of("leader") : List.of()));
             case RESUME_PATRONI -> resumePatroni(state);
             case START_STANDBY_AGENTS, START_PRIMARY_AGENT, MOVE_STANDBY, MANAGE_PRIMARY, SUSPEND ->
                 throw new IllegalStateException(handover.step() + " is the agents' work");
@@ -201,14 +205,16 @@ public final class HandoverSteps implements HandoverWork {
         // An earlier release marks no attempt as final, but deletes the leader key.
         var mayGoBack = handover.followsSuspension()
                 && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
-        hosts.each(standbys(state), host -> hosts.run(host, "stop-agent"));
+        var standbysKeepKeys = !hosts.map(standbys(state), host -> stopAgent(host, handover.kind())).contains(false);
         if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
         }
         // Tells another orchestrator that repeats this step that the primary may have no agent.
         hosts.each(standbys(state), host -> hosts.run(host, "make-release-final"));
-        releasePrimary(state, handover.kind());
+        var primaryKeepsKeys = stopAgent(first(state), handover.kind());
+ClusterKeys.of(etcd, state.name(), state.settings()).delete(!primaryKeepsKeys || !hasPrimary(state), !primaryKeepsKeys || !standbysKeepKeys);
+leaveServers(state, handover.kind());
         return new Outcome.Done();
     }
 
@@ -217,10 +223,14 @@ public final class HandoverSteps implements HandoverWork {
                 && hosts.succeeding(standbys, "is-release-reversible").containsAll(standbys);
     }
 
-    private void releasePrimary(ClusterState state, HandoverKind kind) {
-        hosts.run(first(state), "stop-agent");
-        ClusterKeys.of(etcd, state.name(), state.settings()).deleteLeaderAndMembers();
-        // Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.
+    /** Returns whether Patroni or its stand-in has the member's keys in etcd now. */
+private boolean stopAgent(NodeProfile host, HandoverKind kind) {
+if (kind != HandoverKind.TO_PATRONI) { hosts.run(host, "stop-agent"); return false; }
+hosts.remote().storeStandIn(host);
+return hosts.remote().run(host, "stop-agent", List.of("stand-in")).contains("keys kept"); }
+
+private void leaveServers(ClusterState state, HandoverKind kind) {
+// Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.
         var copies = new ArrayList<>(userSlots(state));
         if (kind == HandoverKind.TO_PATRONI) {
             copies.removeIf(saved(first(state)).dynamic().path("slots")::has);
@@ -235,11 +245,13 @@ public final class HandoverSteps implements HandoverWork {
         var primary = first(state);
         var userSlots = new ArrayList<>(userSlots(state));
         userSlots.removeAll(patroniSlots(members(state)));
-        var changes = new Changes(
-                state.system().orElseThrow().value(), state.settings().parameters(), userSlots, state.isQuorum());
+        var settings = state.settings();
+var parameters = new TreeMap<>(settings.parameters());
+parameters.computeIfPresent(ClusterSurvey.AWAITED_SLOTS, (_, slots) -> ClusterSurvey.renamed(slots, members(state).stream().collect(Collectors.toMap(host -> host.instance().slotName(), host -> saved(host).slot()))));
+var changes = new Changes(state.system().orElseThrow().value(), parameters, userSlots, state.isQuorum(), settings.value(NamedSetting.SYNC_STRICT).orElseThrow(), settings.value(NamedSetting.SYNC_NODE_COUNT), state.upstream());
         hosts.remote().store(primary, "release.json", ProtocolJson.write(changes));
         var arguments =
-                new ArrayList<>(List.of(Boolean.toString(state.rotation().isPresent())));
+                new ArrayList<>(List.of(Boolean.toString(state.rotation().isPresent() && !state.isStandby())));
         // Patroni creates them only in its next cycle, and synchronous commits would wait for that.
         arguments.addAll(patroniSlots(standbys(state)));
         hosts.remote().run(primary, hasPrimary(state) ? "restore-primary" : "reset-patroni", arguments);

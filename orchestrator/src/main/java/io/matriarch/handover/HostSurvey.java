@@ -1,5 +1,9 @@
 package io.matriarch.handover;
 
+import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
+import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.Secret;
@@ -16,6 +20,7 @@ import java.util.stream.Stream;
  *
  * @param problems of the host itself
  * @param passwordFile the lines of the one that its replication uses
+ * @param poolMode of a PgBouncer that runs there
  */
 record HostSurvey(
         InstanceId instance,
@@ -23,18 +28,19 @@ record HostSurvey(
         Server server,
         Optional<Patroni> patroni,
         List<String> problems,
-        List<String> passwordFile) {
+        List<String> passwordFile, Optional<String> poolMode) {
 
     private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
 
     /**
      * A running PostgreSQL.
      *
-     * @param timeline 0 on a standby
+     * @param timeline on a standby the one that it receives, or 0
      * @param current every parameter as SHOW prints it
      * @param configured those that its files or its command line set, without ALTER SYSTEM's
      * @param upstream the host that it streams from
      * @param user as whom it streams
+     * @param databases those that accept connections, with their limits
      */
     record Server(
             boolean standby,
@@ -49,9 +55,12 @@ record HostSurvey(
             List<Slot> slots,
             List<Role> roles,
             Optional<String> upstream,
-            Optional<String> user) {}
+            Optional<String> user, Optional<Integer> upstreamPort, Optional<SortedMap<String, Integer>> databases) {}
 
     record Slot(String name, boolean logical) {}
+
+/** @param variables what a member's own configuration means in an inventory */
+record Carried(SortedMap<String, String> variables, Optional<Secret> restPassword, Optional<EtcdAccess> etcd) {}
 
     /** @param verifier of the monitoring role only */
     record Role(String name, boolean superuser, boolean hasPassword, Optional<Secret> verifier) {}
@@ -63,6 +72,8 @@ record HostSurvey(
      * @param dcs the section of its configuration, such as {@code etcd3}
      * @param localKeys those of its own configuration that Matriarch has no use for
      * @param dynamic the cluster's configuration in the DCS
+     * @param carried of a running one
+     * @param closesPort of a saved one: whether the stand-in has to end before it starts
      */
     record Patroni(
             String name,
@@ -77,11 +88,15 @@ record HostSurvey(
             Optional<Secret> replicationPassword,
             String superuser,
             Optional<Secret> superuserPassword,
-            SortedMap<String, String> tags,
+            JsonNode tags,
             List<String> localKeys,
             JsonNode dynamic,
-            List<String> members,
-            List<String> problems) {
+            List<String> members, List<String> problems, Optional<Carried> carried, Optional<Boolean> closesPort) {
+
+EtcdAccess etcd() { return carried.flatMap(Carried::etcd).orElse(EtcdAccess.OPEN); }
+
+/** {@code synchronous_node_count}. */
+int nodeCount() { return Math.max(1, dynamic.path("synchronous_node_count").asInt(1)); }
 
         static Optional<Patroni> in(List<String> lines) {
             return values(lines, "patroni").findFirst().map(json -> ProtocolJson.read(json, Patroni.class));
@@ -101,7 +116,7 @@ record HostSurvey(
                 ProtocolJson.read(values(lines, "postgres").findFirst().orElse("null"), Server.class),
                 Patroni.in(lines),
                 values(lines, "problem").toList(),
-                values(lines, "pgpass").toList());
+                values(lines, "pgpass").toList(), values(lines, "pooler").findFirst());
     }
 
     static Stream<String> values(List<String> lines, String key) {
@@ -109,7 +124,7 @@ record HostSurvey(
     }
 
     HostSurvey as(InstanceId other) {
-        return new HostSurvey(other, address, server, patroni, problems, passwordFile);
+        return new HostSurvey(other, address, server, patroni, problems, passwordFile, poolMode);
     }
 
     /** Empty text for a parameter that this version does not have. */
@@ -121,7 +136,21 @@ record HostSurvey(
         return Integer.parseInt(setting("server_version_num")) / 10_000;
     }
 
-    boolean isDelayed() {
+    /** The inventory's keys for what this host has, as far as their values are valid. */
+SortedMap<String, String> variables() {
+var variables = new TreeMap<>(found());
+variables.keySet().removeAll(invalidVariables());
+return variables; }
+
+List<String> invalidVariables() { return NamedSetting.all().stream().filter(setting -> Optional.ofNullable(found().get(setting.key())).filter(text -> setting.parser().apply(text).isEmpty() || text.contains("{{")).isPresent()).map(NamedSetting::key).toList(); }
+
+private SortedMap<String, String> found() {
+var found = new TreeMap<String, String>();
+patroni.flatMap(Patroni::carried).ifPresent(carried -> found.putAll(carried.variables()));
+patroni.map(Patroni::name).filter(name -> !name.equals(instance.value())).ifPresent(name -> found.put(NamedSetting.MEMBER_NAME.key(), name));
+return found; }
+
+boolean isDelayed() {
         return server.standby() && !setting("recovery_min_apply_delay").equals("0");
     }
 
@@ -145,7 +174,16 @@ record HostSurvey(
                 setting("primary_conninfo").startsWith("postgres") ? value.split("&", 2)[0] : unescaped(value));
     }
 
-    /** The password of {@code role} that Patroni or this standby logs in with. */
+    /** The TLS of primary_conninfo under these keys; nothing unless it demands TLS. */
+SortedMap<String, String> tlsVariables(String modeKey, String rootKey) {
+var variables = new TreeMap<String, String>();
+connectionValue("sslmode").flatMap(SslMode::of).filter(SslMode::isEncrypted).ifPresent(mode -> {
+var root = connectionValue("sslrootcert").filter(file -> mode.verifies() && file.startsWith("/"));
+variables.put(modeKey, (root.isPresent() ? mode : SslMode.REQUIRE).word());
+root.ifPresent(file -> variables.put(rootKey, file)); });
+return variables; }
+
+/** The password of {@code role} that Patroni or this standby logs in with. */
     Optional<Secret> replicationPassword(String role) {
         if (patroni.isPresent()) {
             return patroni.filter(own -> own.replicationUser().equals(role)).flatMap(Patroni::replicationPassword);

@@ -1,5 +1,7 @@
 package io.matriarch.http;
 
+import io.matriarch.handover.HandoverFailure;
+import io.matriarch.handover.HandoverPlanner;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
@@ -69,6 +71,7 @@ final class ApplyResource {
     private final Journal journal;
     private final Placements placements;
     private final EtcdChoice etcd;
+private final HandoverPlanner planner;
     private final InstantSource clock;
     private final Optional<RepositoryProbes> repositories;
 
@@ -77,7 +80,7 @@ final class ApplyResource {
         this.secrets = secrets;
         this.journal = journal;
         this.placements = placements;
-        this.etcd = ports.etcd();
+        this.etcd = ports.etcd(); this.planner = ports.handovers();
         this.clock = ports.clock();
         this.repositories = ports.repositories().map(hosts -> new RepositoryProbes(hosts, ports.clock()));
     }
@@ -163,7 +166,12 @@ final class ApplyResource {
         });
     }
 
-    private Draft draft(
+    /** With wrong credentials the primary would lose its lease. */
+private void checkEtcd(String file, DeclaredCluster declared, ClusterState state) {
+try { secrets.changedEtcd(declared, state).ifPresent(access -> planner.checkEtcd(declared.spec(), access)); }
+catch (HandoverFailure failure) { throw refused(List.of(new InventoryError(file, state.name() + ".pg_etcd_external", 0, "", "with the declared credentials, " + failure.getMessage()))); } }
+
+private Draft draft(
             Inventory declared,
             List<ClusterView> views,
             SortedMap<ClusterName, DriftReport> drifts,
@@ -177,7 +185,8 @@ final class ApplyResource {
             case ApplyPlan.Outcome.Contradicted contradicted -> throw refused(contradicted.errors());
             case ApplyPlan.Outcome.Planned planned -> {
                 refuseAny(conflicts, inventory.file());
-                var unheeded = new TreeMap<ClusterName, List<String>>();
+                inventory.clusters().forEach((name, cluster) -> checkEtcd(inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name))));
+var unheeded = new TreeMap<ClusterName, List<String>>();
                 var changed = new TreeMap<ClusterName, List<String>>();
                 current.forEach((name, state) -> inventory.cluster(name).ifPresent(cluster -> {
                     unheeded.put(name, secrets.unheeded(cluster, state));

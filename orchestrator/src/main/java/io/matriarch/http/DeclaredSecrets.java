@@ -1,5 +1,7 @@
 package io.matriarch.http;
 
+import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.persistence.journal.JournalException;
@@ -86,17 +88,25 @@ final class DeclaredSecrets {
         if (changed.contains(SecretNames.REST_API)) {
             owners.add("the REST API");
         }
-        return owners;
+        if (changed.stream().anyMatch(EtcdSecrets.NAMES::contains)) { owners.add("etcd"); }
+return owners;
     }
 
-    /** Whose declared password is another than the one that the cluster was built with, and keeps. Blocks. */
+    /** The credentials for an external etcd, if {@code declared} changes them. Blocks. */
+Optional<EtcdAccess> changedEtcd(DeclaredCluster declared, ClusterState state) {
+var next = declared.etcdSecrets();
+if (next.isEmpty()) { return Optional.empty(); }
+var inForce = revisions.view(state.name(), state.settings());
+return Optional.of(EtcdSecrets.access(declared.spec().settings(), name -> Optional.ofNullable(next.get(name)).or(() -> inForce.get(name)))).filter(_ -> !changedNames(next, inForce).isEmpty()); }
+
+/** Whose declared password is another than the one that the cluster was built with, and keeps. Blocks. */
     List<String> unheeded(DeclaredCluster declared, ClusterState state) {
-        if (declared.ownPasswords().isEmpty()
+        if (declared.systemPasswords().isEmpty()
                 || declared.spec().settings().inside().upstream().isPresent()) {
             return List.of();
         }
         var inForce = revisions.view(state.name(), state.settings());
-        return changedNames(declared.ownPasswords(), inForce).stream()
+        return changedNames(declared.systemPasswords(), inForce).stream()
                 .filter(name -> inForce.get(name).isPresent())
                 .toList();
     }
@@ -169,7 +179,7 @@ final class DeclaredSecrets {
     /** A running cluster keeps its system passwords, unless it is a standby cluster: its roles are those of its upstream. */
     private SortedMap<String, Change> systemChanges(Sources sources, ClusterState before) {
         var cluster = before.name();
-        var own = sources.declared().ownPasswords();
+        var own = sources.declared().systemPasswords();
         var hasExternalUpstream = sources.upstream().isEmpty()
                 && sources.declared().spec().settings().inside().upstream().isPresent();
         var wanted = new TreeMap<>(own);
@@ -227,7 +237,7 @@ final class DeclaredSecrets {
     }
 
     private static SortedMap<String, Secret> byName(DeclaredCluster declared) {
-        var all = new TreeMap<String, Secret>();
+        var all = new TreeMap<>(declared.etcdSecrets());
         declared.passwords().forEach((role, password) -> all.put(SecretNames.of(role), password));
         declared.baselines().forEach((database, sql) -> all.put(SecretNames.baseline(database), sql));
         declared.restPassword().ifPresent(password -> all.put(SecretNames.REST_API, password));

@@ -157,7 +157,9 @@ final class HandoverResource {
         var alone = new Inventory(declared.file(), clusters, declared.etcdEndpoints(), List.of());
         if (ApplyPlan.of(alone, current, new TreeMap<>(), clock.instant())
                 instanceof ApplyPlan.Outcome.Contradicted contradicted) {
-            throw ApplyResource.refused(contradicted.errors());
+            // The passwords for an upstream are on the hosts.
+var errors = contradicted.errors().stream().filter(error -> !error.path().equals(name + ".pg_upstream")).toList();
+if (!errors.isEmpty()) { throw ApplyResource.refused(errors); }
         }
         current.put(
                 name,

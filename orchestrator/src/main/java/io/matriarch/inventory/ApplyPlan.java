@@ -86,6 +86,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             var contradictions = new Contradictions(inventory.file(), errors);
             contradictions.check(declared.spec(), state, tenants, running);
             contradictions.checkUpstream(declared, state, nodes);
+AdoptedSettings.contradictions(declared.spec(), state).forEach(rule -> contradictions.add(name.value(), "", rule));
             declared.spec()
                     .settings()
                     .inside()
@@ -265,7 +266,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                         upstream.get().toString(),
                         "an existing cluster cannot become a standby cluster; remove it and create it again");
             } else if (!upstream.equals(state.upstream())
-                    && declared.ownPasswords().size() < OwnPasswords.KEYS.size()
+                    && declared.systemPasswords().size() < OwnPasswords.KEYS.size()
                     && !nodes.contains(upstream.get().address())) {
                 add(
                         path,

@@ -1,5 +1,6 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
@@ -55,7 +56,13 @@ public record DeclaredCluster(
         variables = Collections.unmodifiableSortedMap(new TreeMap<>(variables));
     }
 
-    DeclaredCluster with(ClusterSettings settings) {
+    /** Of {@link #ownPasswords}, those of PostgreSQL's roles. */
+public SortedMap<String, Secret> systemPasswords() { var some = new TreeMap<>(ownPasswords); some.keySet().removeAll(EtcdSecrets.NAMES); return some; }
+
+/** Of {@link #ownPasswords}, the credentials for an external etcd. */
+public SortedMap<String, Secret> etcdSecrets() { var some = new TreeMap<>(ownPasswords); some.keySet().retainAll(EtcdSecrets.NAMES); return some; }
+
+DeclaredCluster with(ClusterSettings settings) {
         return with(new ClusterSpec(spec.name(), settings, spec.instances()));
     }
 

@@ -28,14 +28,15 @@ final class RestLogin {
         var declaredUser = declared(primary, NamedSetting.REST_USER.key());
         var user = declaredUser.isPresent() ? settings.declared(NamedSetting.REST_USER) : Optional.of(DEFAULT_USER);
         var password = user.flatMap(_ -> declared(primary, PASSWORD)).flatMap(this::password);
-        if (declared(primary, PASSWORD).isEmpty()) {
+        var keeps = settings.value(NamedSetting.REST_KEEPS_PASSWORD).orElseThrow();
+if (declared(primary, PASSWORD).isEmpty() && !keeps) {
             declaredUser.ifPresent(value ->
                     reader.findings().adjusted(value, "patroni_username has no effect without patroni_password"));
         }
         var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
         named.compute(
                 NamedSetting.REST_USER.key(),
-                (_, _) -> password.flatMap(_ -> user).orElse(null));
+                (_, _) -> user.filter(_ -> keeps || password.isPresent()).orElse(null));
         var next = cluster.with(settings.withNamed(named));
         return password.map(next::withRestPassword).orElse(next);
     }

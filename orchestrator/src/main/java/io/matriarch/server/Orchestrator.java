@@ -115,7 +115,7 @@ public final class Orchestrator implements AutoCloseable {
         var secrets = encryption.store();
         var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
         trustedPem = authority.trustedPem();
-        var leaders = keep(new EtcdLeaderWatch(settings.installation().etcd(), Ticker.system()));
+        var leaders = keep(new ClusterEtcds(settings.installation().etcd(), secrets, Ticker.system()));
         var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system(), authority);
         var connector =
                 keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
@@ -135,8 +135,8 @@ public final class Orchestrator implements AutoCloseable {
                 Ticker.system(),
                 new RandomIds(),
                 instance -> chance,
-                Optional.of(leaders::caller),
-                new HandoverSteps(hosts, leaders::caller, secrets, blocking));
+                Optional.of(leaders),
+                new HandoverSteps(hosts, leaders, secrets, blocking));
         var clusters = ShardedClusters.start(system, surroundings, eventLog::clusters, blocking);
         var http = await(
                 HttpApi.start(
@@ -157,7 +157,7 @@ public final class Orchestrator implements AutoCloseable {
                                 apiTls(settings, authority),
                                 new SurveyingPlanner(
                                         hosts,
-                                        leaders::caller,
+                                        leaders,
                                         settings.installation().etcd(),
                                         blocking),
                                 Optional.of(connector.repositoryHosts()))),

@@ -28,7 +28,7 @@ final class ScrapeTargets {
     /** The scheme is a label of a whole group. */
     private static String groups(InstanceState instance, ClusterSettings settings) {
         var ports = ports(settings);
-        return settings.usesHttps()
+        return instance.spec().settingsIn(settings).servesHttps()
                 ? group(instance, ports.subList(0, 1), ", __scheme__: \"https\"")
                         + group(instance, ports.subList(1, ports.size()), "")
                 : group(instance, ports, "");

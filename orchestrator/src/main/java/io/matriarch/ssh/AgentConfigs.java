@@ -1,5 +1,7 @@
 package io.matriarch.ssh;
 
+import io.matriarch.lease.EtcdChoice;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
@@ -69,12 +71,13 @@ final class AgentConfigs {
 
     private AgentConfig withCurrentPasswords(NodeProfile profile, SecretRevisions.View revision) {
         var cluster = profile.instance().cluster();
-        return new AgentConfig(
+        var etcd = profile.settings().usesExternalEtcd() ? new EtcdChoice(List.of(), EtcdSecrets.access(profile.settings(), revision::get)) : installation.etcd();
+return new AgentConfig(
                 profile.instance(),
                 profile.address(),
                 installation.baseDirectory(),
                 installation.binDirectory(),
-                installation.etcd().endpoints(profile.settings().etcdEndpoints()),
+                etcd.endpoints(profile.settings().etcdEndpoints()),
                 profile.lease(),
                 SecretRevisions.withoutId(profile.settings()),
                 profile.members(),
@@ -85,7 +88,7 @@ final class AgentConfigs {
                 Optional.of(baselines(profile, revision)).filter(some -> !some.isEmpty()),
                 profile.former(),
                 Optional.of(profile.paused()).filter(paused -> paused),
-                Optional.of(installation.etcd().access(profile.settings().etcdEndpoints()))
+                Optional.of(etcd.access(profile.settings().etcdEndpoints()))
                         .filter(access -> !access.equals(EtcdAccess.OPEN)),
                 Optional.of(profile.handsOff()).filter(on -> on));
     }

@@ -106,7 +106,8 @@ describe_server() {
 select 'postgres ' || jsonb_build_object(
     'standby', pg_is_in_recovery(),
     'system', (select system_identifier::text from pg_control_system()),
-    'timeline', case when pg_is_in_recovery() then 0 else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end,
+    'timeline', case when pg_is_in_recovery() then coalesce((select received_tli from pg_stat_wal_receiver), 0)
+        else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end,
     'locale', (select datcollate from pg_database where datname = 'postgres'),
     'current', (select jsonb_object_agg(lower(name), current_setting(name)) from pg_settings),
     'configured', (select jsonb_object_agg(name, setting) from ($SETTINGS) s where not altered),
@@ -120,6 +121,8 @@ select 'postgres ' || jsonb_build_object(
     'roles', array(select jsonb_build_object('name', rolname, 'superuser', rolsuper, 'hasPassword', rolpassword is not null,
                        'verifier', case when rolname = 'dbuser_monitor' then rolpassword end) from pg_authid),
     'upstream', (select sender_host from pg_stat_wal_receiver where status = 'streaming'),
+    'upstreamPort', (select sender_port from pg_stat_wal_receiver),
+    'databases', (select jsonb_object_agg(datname, datconnlimit) from pg_database where datallowconn and not datistemplate and datconnlimit > -2),
     'user', (select substring(conninfo from 'user=([^ ]+)') from pg_stat_wal_receiver))::text
 SQL
 }
@@ -134,7 +137,7 @@ describe_host() {
     [ -w "$(dirname "$data")" ] || echo "problem $(id -un) cannot write to $(dirname "$data"), which a rewind or a clone requires"
     nearest=$home
     while [ ! -e "$nearest" ]; do nearest=$(dirname "$nearest"); done
-    [ -w "$nearest" ] || echo "problem $(id -un) cannot create $home (matriarch.node.base-directory)"
+    [ -w "$nearest" ] || echo "problem $(id -un) cannot create $home (matriarch.node.base-directory); run matriarch prepare"
     [ "$(id -un)" = postgres ] || ! needs_password || echo "problem $(id -un) needs a password to log in as postgres on the unix socket"
     for tool in repmgrd pg_autoctl stolon-keeper pacemakerd; do
         ! grep -qsx "$tool" /proc/[0-9]*/comm || echo "problem $tool runs on this host and could promote a standby; stop and disable it"
@@ -157,11 +160,21 @@ describe_patroni() {
     fi
 }
 
+# The pool mode of each PgBouncer that this user runs.
+describe_poolers() {
+    for pid in $(candidates pgbouncer); do
+        grep -qsx pgbouncer "/proc/$pid/comm" || continue
+        mode=$({ cd "/proc/$pid/cwd" && sed -n 's/^pool_mode *= *\([a-z]*\).*/\1/p' "$(first_words "$pid" 9 | grep '\.ini$')"; } 2>/dev/null </dev/null | tail -n 1)
+        echo "pooler ${mode:-session}"
+    done
+}
+
 survey() {
     log_in
     describe_server
     describe_host
     describe_patroni
+    describe_poolers
     passfile=$(setting primary_conninfo | sed -n "s/.*passfile='\{0,1\}\([^' ]*\).*/\1/p")
     [ ! -r "${passfile:=$HOME/.pgpass}" ] || sed 's/^/pgpass /' "$passfile"
 }
@@ -250,9 +263,16 @@ drop_former_slots_late() {
     fi
 }
 
-# The watchdog process would kill a primary whose agent has gone, so it goes right after the agent.
+# The watchdog process would kill a primary whose agent has gone, so it goes right after the agent. With the argument "stand-in", prints
+# whether the member's keys in etcd are in use afterwards.
 stop_agent() {
     [ -d "$home" ] || return 0
+    if [ "${1:-}" = stand-in ]; then
+        found=$(patroni running)
+        # An agent that does not answer has no answers to keep.
+        [ -n "$found" ] || [ -e "$adopted/stand-in" ] || [ -z "$(agents)" ] || patroni stand-in || true
+        if [ -n "$found" ] || grep -qs keys "$adopted/stand-in"; then echo "keys kept"; fi
+    fi
     : >>"$home/released" && rm -f "$agent/service.sh" "$adopted/takeover.json" && sync "$home" || exit 1
     kill_agents || fail "the agent cannot be killed"
     kill_deadmen
@@ -338,8 +358,8 @@ streams_for_patroni() {
         select from pg_stat_wal_receiver where status = 'streaming' and strpos(conninfo, :'secrets') = 0)" | sql -v secrets="$home/secrets")" = t ]
 }
 
-start_patroni() {
-    patroni start || exit 1
+start_patroni() { # [leader]
+    patroni "start${1:+-$1}" || exit 1
     log_in
     tries=300
     until streams_for_patroni; do
@@ -365,18 +385,18 @@ case $action in
     is-standby) [ -e "$data/standby.signal" ] || fail "$data has no standby.signal" ;;
     make-release-final) echo final >"$home/released" && sync "$home/released" ;;
     is-release-reversible) [ ! -s "$home/released" ] || fail "the primary's agent may have been stopped" ;;
-    allow-agent) rm -f "$home/released" ;;
+    allow-agent) rm -f "$home/released" "$adopted/stand-in" ;;
     drop-former-slots-late) drop_former_slots_late ;;
     drop-former-slots) log_in && drop_slots "$(cat "$adopted/slots")" ;;
     drop-slots) log_in && drop_slots "$@" ;;
     list-slots) log_in && echo "select 'slot ' || slot_name from pg_replication_slots where not temporary" | sql ;;
     saved-patroni) [ ! -e "$adopted/patroni.json" ] || { found=$(patroni saved) && echo "patroni $found"; } ;;
-    stop-agent) stop_agent ;;
+    stop-agent) stop_agent "$@" ;;
     leave-alone) leave_alone ;;
     restore) restore ;;
     restore-primary) restore_primary "$@" ;;
     reset-patroni) patroni reset ;;
-    start-patroni) start_patroni ;;
+    start-patroni) start_patroni "$@" ;;
     start-patroni-without-primary) patroni start ;;
     resume-patroni) patroni resume ;;
     *) fail "unknown action $action" ;;

@@ -5,14 +5,19 @@ Hosts may have Python 3.6.
 """
 
 import importlib
+import ipaddress
 import json
 import os
 import re
+import site
+import socket
+import ssl
 import subprocess
 import sys
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
+from urllib.parse import urlsplit
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -24,9 +29,11 @@ if TYPE_CHECKING:
 
 ACTION, DATA, ADOPTED = sys.argv[1], sys.argv[2], Path(sys.argv[3])
 SAVED = ADOPTED / "patroni.json"
+STAND_IN = ADOPTED / "stand-in"
 SUPERVISORS = ("runsv", "supervisord", "s6-supervise", "supervise", "dumb-init", "tini", "patroni")
 DCS_SECTIONS = ("etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft")
-LOCAL_ONLY = ("callbacks", "pre_promote", "before_stop", "create_replica_methods", "create_replica_method")
+CALLBACKS = ("on_start", "on_stop", "on_restart", "on_reload", "on_role_change")
+LOCAL_ONLY = ("pre_promote", "before_stop", "create_replica_methods", "create_replica_method")
 
 
 def words(path: Path) -> "list[str]":
@@ -100,13 +107,32 @@ def unit_problems(unit: str, verb: str) -> "list[str]":
     if run("systemctl", "show", "-p", "KillMode", unit) not in ("KillMode=process", "KillMode=none"):
         problems.append(f"stopping {unit} would kill PostgreSQL; set KillMode=process and run systemctl daemon-reload")
     if run("sudo", "-n", "-l", "systemctl", verb, "--now", unit) is None:
-        problems.append(f"sudo does not allow `systemctl {verb} --now {unit}` without a password")
+        remedy = "run matriarch prepare --patroni URL"
+        problems.append(f"sudo does not allow `systemctl {verb} --now {unit}` without a password; {remedy}")
+    return problems
+
+
+def unit_value(unit: str, name: str) -> str:
+    return (run("systemctl", "show", "-p", name, unit) or "").partition("=")[2]
+
+
+def side_effects(unit: str) -> "list[str]":
+    """What systemd would do besides stopping Patroni."""
+    dependent = " ".join(unit_value(unit, name) for name in ("RequiredBy", "BoundBy", "ConsistsOf")).split()
+    problems = [
+        f"stopping {unit} would stop {other}; remove that dependency"
+        for other in dependent
+        if other.endswith(".service") and run("systemctl", "is-active", other)
+    ]
+    is_preserved = unit_value(unit, "RuntimeDirectoryPreserve") == "yes"
+    if "postgresql" in unit_value(unit, "RuntimeDirectory").split() and not is_preserved:
+        problems.append(f"stopping {unit} would delete /run/postgresql; set RuntimeDirectoryPreserve=yes")
     return problems
 
 
 def stop_problems(process: "Json") -> "list[str]":
     if process["unit"]:
-        return unit_problems(process["unit"], "disable")
+        return unit_problems(process["unit"], "disable") + side_effects(process["unit"])
     if process["pid"] == "1":
         return ["Patroni is the first process of a container, which would end with it"]
     parent = Path("/proc", process["pid"], "stat").read_text().rsplit(")", 1)[1].split()[1]
@@ -119,12 +145,73 @@ def uses_watchdog(watchdog: "Json") -> bool:
     return is_usable and watchdog.get("mode") not in ("off", False)
 
 
+def networks(entry: str) -> "list[str]":
+    try:
+        return [str(ipaddress.ip_network(entry, strict=False)) if "/" in entry else str(ipaddress.ip_address(entry))]
+    except ValueError:
+        try:
+            return sorted({str(found[4][0]) for found in socket.getaddrinfo(entry, None)})
+        except OSError:
+            return []
+
+
+def ssl_variables(login: "Json") -> "Json":
+    """Given a root certificate, libpq verifies the issuer in every mode."""
+    root = os.path.abspath(login.get("sslrootcert") or os.path.expanduser("~/.postgresql/root.crt"))
+    mode = "verify-ca" if login.get("sslmode") == "require" and os.path.exists(root) else login.get("sslmode")
+    if mode in ("verify-ca", "verify-full"):
+        return {"pg_replication_sslmode": mode, "pg_replication_sslrootcert": root}
+    return {"pg_replication_sslmode": mode} if mode == "require" else {}
+
+
+def carried(config: "Json", cluster: "Cluster") -> "Json":
+    """What the member's own configuration means in an inventory, and the secrets that go with it."""
+    rest, postgresql = config["restapi"], config["postgresql"]
+    variables = ssl_variables(postgresql.get("authentication", {}).get("replication", {}))
+    variables.update({f"pg_callback_{name}": (postgresql.get("callbacks") or {}).get(name) for name in CALLBACKS})
+    if rest.get("certfile"):
+        variables.update({f"patroni_{key}": os.path.abspath(rest[key]) for key in ("certfile", "keyfile") if key in rest})
+    if str(rest["listen"]).rsplit(":", 1)[0] in ("", "*", "0.0.0.0", "[::]", "::"):
+        variables["patroni_listen"] = "0.0.0.0"
+    # Agents check no client certificates, so write requests that need one stay off.
+    user, _, password = str(rest.get("auth", "") if rest.get("verify_client") != "optional" else "").partition(":")
+    if password:
+        allowed = [str(entry) for entry in rest.get("allowlist") or []]
+        if rest.get("allowlist_include_members"):
+            allowed += [urlsplit(member.api_url).hostname for member in cluster.members]
+        allowlist = ",".join(sorted({network for entry in allowed for network in networks(entry)}))
+        variables.update(patroni_username=user, patroni_keep_password="true", patroni_allowlist=allowlist)
+    return {
+        "variables": {key: str(value) for key, value in variables.items() if value},
+        "restPassword": password or None,
+    }
+
+
+def etcd_of(config: "Json", dcs: "Dcs") -> "tuple[list[str], Json]":
+    """Its members as host:port, and the credentials. They come from etcd where Patroni has a URL or a local member."""
+    etcd = config.get("etcd3") or config["etcd"]
+    hosts = etcd.get("hosts") or ([] if "port" in etcd else etcd.get("host")) or []
+    hosts = re.split(r"\s*,\s*", hosts) if isinstance(hosts, str) else hosts
+    urls = list(dcs._client.machines_cache)
+    if not hosts or any(re.match(r"127\.|localhost|\[::1|.*/", host) for host in hosts):
+        hosts = sorted(urlsplit(url).netloc for url in urls)
+    access: Json = {}
+    if urls[0].startswith("https:"):
+        access["authorities"] = Path(etcd.get("cacert") or ssl.get_default_verify_paths().cafile).read_text()
+        if etcd.get("cert"):
+            key = Path(etcd.get("key") or etcd["cert"]).read_text()
+            chain = re.findall("-+BEGIN CERTIFICATE[^ ]+ CERTIFICATE-+", Path(etcd["cert"]).read_text())
+            access["identity"] = {"certificates": "\n".join([*chain, ""]), "key": key}
+    if etcd.get("username") and etcd.get("password"):
+        access["login"] = {"user": str(etcd["username"]), "password": str(etcd["password"])}
+    return hosts, access
+
+
 def description(config: "Json", dynamic: "Json", members: "list[str]", problems: "list[str]") -> "Json":
     postgresql = config["postgresql"]
     logins = postgresql.get("authentication", {})
     section = next((name for name in DCS_SECTIONS if name in config), "")
-    dcs = config.get(section, {})
-    hosts = dcs.get("hosts") or dcs.get("host") or []
+    replication = logins.get("replication", {})
     return {
         "name": config["name"],
         "scope": str(config["scope"]),
@@ -133,16 +220,18 @@ def description(config: "Json", dynamic: "Json", members: "list[str]", problems:
         "restPort": int(str(config["restapi"]["listen"]).rsplit(":", 1)[-1]),
         "https": "certfile" in config["restapi"],
         "dcs": section,
-        "dcsHosts": re.split(r"\s*,\s*", hosts) if isinstance(hosts, str) else hosts,
+        "dcsHosts": [],
         "replicationUser": logins.get("replication", {}).get("username", "replicator"),
         "replicationPassword": str(logins.get("replication", {}).get("password") or "") or None,
         "superuser": logins.get("superuser", {}).get("username", "postgres"),
         "superuserPassword": str(logins.get("superuser", {}).get("password") or "") or None,
-        "tags": {name: json.dumps(value, default=str).strip('"') for name, value in (config.get("tags") or {}).items()},
+        "tags": json.loads(json.dumps(config.get("tags") or {}, default=str)),
         "localKeys": [f"postgresql.{key}" for key in LOCAL_ONLY if key in postgresql]
         + (["citus"] if config.get("citus") else [])
         + (["watchdog"] if uses_watchdog(config.get("watchdog") or {}) else [])
-        + [f"restapi.{key}" for key in ("authentication", "allowlist") if key in config["restapi"]],
+        + (["restapi.verify_client"] if config["restapi"].get("verify_client") == "optional" else [])
+        + [f"restapi.{key}" for key in ("ciphers", "http_extra_headers") if key in config["restapi"]]
+        + [f"replication.{key}" for key in ("sslcert", "sslcrl", "channel_binding") if key in replication],
         "dynamic": dynamic,
         "members": members,
         "problems": problems,
@@ -151,13 +240,21 @@ def description(config: "Json", dynamic: "Json", members: "list[str]", problems:
 
 def describe(process: "Json") -> "Json":
     config = configuration(process)
-    cluster = connect(config).get_cluster()
+    dcs = connect(config)
+    cluster = dcs.get_cluster()
     problems = stop_problems(process)
+    rest = config["restapi"]
+    if rest.get("certfile") and (rest.get("verify_client") == "required" or rest.get("keyfile_password")):
+        problems.append("agents support neither restapi.verify_client: required nor restapi.keyfile_password")
     if cluster.failover:
         problems.append("Patroni has a failover or switchover pending; wait for it, or run patronictl flush")
     if cluster.config is None:
         sys.exit("Patroni has no configuration in its DCS")
-    return description(config, cluster.config.data, [member.name for member in cluster.members], problems)
+    found = description(config, cluster.config.data, [member.name for member in cluster.members], problems)
+    found["carried"] = carried(config, cluster)
+    if found["dcs"].startswith("etcd"):
+        found["dcsHosts"], found["carried"]["etcd"] = etcd_of(config, dcs)
+    return found
 
 
 def save(process: "Json") -> None:
@@ -178,6 +275,10 @@ def await_cluster(dcs: "Dcs", what: str, condition: "Callable[[Cluster], bool]")
         time.sleep(0.25)
 
 
+def real_members(cluster: "Cluster") -> "dict[str, Json]":
+    return {member.name: member.data for member in cluster.members if not member.data.get("stand_in")}
+
+
 def set_pause(paused: bool) -> None:
     dcs = connect(configuration(saved()))
     config = dcs.get_cluster().config
@@ -189,7 +290,7 @@ def set_pause(paused: bool) -> None:
     await_cluster(
         dcs,
         "every member of Patroni has " + ("paused" if paused else "resumed"),
-        lambda cluster: all(bool(member.data.get("pause")) == paused for member in cluster.members),
+        lambda cluster: all(bool(member.get("pause")) == paused for member in real_members(cluster).values()),
     )
 
 
@@ -228,8 +329,19 @@ def reset() -> None:
     unknown = [{"name": name} for name in now["userSlots"] if name not in (dynamic.get("slots") or {})]
     if unknown:
         dynamic["ignore_slots"] = ignored + [slot for slot in unknown if slot not in ignored]
-    if now["synchronous"] and not dynamic.get("synchronous_mode"):
-        dynamic.update(synchronous_mode=True, synchronous_mode_strict=True)
+    if now["synchronous"]:
+        dynamic["synchronous_mode"] = dynamic.get("synchronous_mode") or True
+        dynamic["synchronous_mode_strict"] = now["strict"]
+        if now.get("nodeCount"):
+            dynamic["synchronous_node_count"] = now["nodeCount"]
+    elif not now.get("upstream") and dynamic.get("synchronous_mode"):
+        dynamic["synchronous_mode"] = False
+    # Patroni would demote a standby cluster that has been promoted.
+    standby = dynamic.pop("standby_cluster", None) or {}
+    if now.get("upstream"):
+        host, port = now["upstream"]["address"], now["upstream"]["port"]
+        is_named = any(host in networks(name.strip()) for name in str(standby.get("host", "")).split(","))
+        dynamic["standby_cluster"] = dict(standby, host=standby["host"] if is_named else host, port=port)
     dcs = connect(configuration(saved()))
     cluster = dcs.get_cluster()
     if cluster.initialize != now["system"]:
@@ -255,21 +367,53 @@ def launch(process: "Json") -> None:
         )
 
 
-def start() -> None:
+def takes_hook(process: "Json") -> bool:
+    """Whether Patroni's interpreter reads the site directory of the user that this one has."""
+    flags = "".join(word for word in process["command"][1:3] if re.fullmatch(r"-\w+", word))
+    environment = process["environment"]
+    base = environment.get("PYTHONUSERBASE") or os.path.expanduser("~/.local")
+    is_off = re.search("[sSI]", flags) or environment.get("PYTHONNOUSERSITE")
+    return bool(site.ENABLE_USER_SITE) and not is_off and base == site.getuserbase()
+
+
+def stand_in() -> None:
+    host = json.loads((ADOPTED.parent / "agent/config.json").read_text())["address"]
+    config = configuration(saved())
+    sys.path.append(str(ADOPTED))
+    module = importlib.import_module("handover_stand_in")
+    server = module.StandIn(config, host, Path(DATA), STAND_IN)
+    module.start(server, lambda: connect(dict(config, ttl=30)), takes_hook(saved()), "etcd3" in config)
+
+
+def free_port() -> None:
+    """Ends the stand-in, unless Patroni is going to. That gets one attempt."""
+    words = STAND_IN.read_text() if STAND_IN.exists() else None
+    if words and "hook" in words:
+        STAND_IN.write_text(words.replace("hook", ""))
+    elif words is not None:
+        STAND_IN.unlink()
+
+
+def start(leads: bool) -> None:
     is_running = running() is not None
     config = configuration(saved())
     dcs = connect(config)
     if not is_running:
+        if leads and Path(DATA, "standby.signal").exists() and dcs.get_cluster().leader is None:
+            # In pause mode the leader of a standby cluster does not take a free key.
+            dcs.attempt_to_acquire_leader()
+        free_port()
         launch(saved())
     name = config["name"]
-    is_primary = not Path(DATA, "standby.signal").exists()
+    leads = leads or not Path(DATA, "standby.signal").exists()
 
     def has_joined(cluster: "Cluster") -> bool:
-        own = [member.data for member in cluster.members if member.name == name]
-        leads = cluster.leader is not None and cluster.leader.name == name
-        return bool(own and own[0].get("state") in ("running", "streaming") and leads == is_primary)
+        holds_key = cluster.leader is not None and cluster.leader.name == name
+        return real_members(cluster).get(name, {}).get("state") in ("running", "streaming") and holds_key == leads
 
     await_cluster(dcs, f"Patroni has joined as {name}; see {saved()['unit'] or saved()['log']}", has_joined)
+    if STAND_IN.exists():
+        STAND_IN.unlink()
 
 
 def version_problems(config: "Json") -> "list[str]":
@@ -286,7 +430,8 @@ def describe_saved() -> None:
     verb = "enable" if process["enabled"] else ""
     problems = unit_problems(process["unit"], verb) if verb else []
     config = configuration(process)
-    print(json.dumps(description(config, process["dynamic"], [], problems + version_problems(config))))
+    found = description(config, process["dynamic"], [], problems + version_problems(config))
+    print(json.dumps(dict(found, closesPort=not takes_hook(process))))
 
 
 def find() -> None:
@@ -319,7 +464,9 @@ ACTIONS: "dict[str, Callable[[], None]]" = {
     "saved": describe_saved,
     "logins": logins,
     "reset": reset,
-    "start": start,
+    "stand-in": stand_in,
+    "start": lambda: start(False),
+    "start-leader": lambda: start(True),
 }
 
 try:

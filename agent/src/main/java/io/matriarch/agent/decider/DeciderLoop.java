@@ -1,5 +1,6 @@
 package io.matriarch.agent.decider;
 
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.agent.Input;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.DeciderKeys;
@@ -61,8 +62,8 @@ public final class DeciderLoop {
         self = config.instance();
         keys = new DeciderKeys(LeaderKeys.of(config.settings().namespace(), self.cluster()));
         protocol = new DeciderProtocol(
-                keys, config.members().stream().map(Member::instance).sorted().toList());
-        link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
+                keys, config.members().stream().map(Member::instance).sorted().toList(), MemberNames.of(config.settings())::nameOf);
+link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
         watch = host.etcd().watch(List.of(keys.decider(), keys.orders()), () -> host.execute(this::nudge));
     }
 
@@ -133,7 +134,7 @@ public final class DeciderLoop {
                 .map(state -> List.copyOf(state.instances().keySet()))
                 .orElse(protocol.members());
         if (!members.equals(protocol.members())) {
-            protocol = new DeciderProtocol(keys, members);
+            protocol = new DeciderProtocol(keys, members, id -> MemberNames.of(view.state().orElseThrow().settingsOf(id), id).nameOf(id));
             look(protocol.read());
             return;
         }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
@@ -87,7 +88,7 @@ public record AccessRules(
                 settings.cluster().inside().access().orElse(AccessSpec.NONE),
                 Standing.of(self, primary),
                 settings.members().stream()
-                        .filter(member -> settings.tls()
+                        .filter(member -> settings.cluster().declared(NamedSetting.REPLICATION_SSLMODE).isPresent() || settings.tls()
                                 .filter(tls -> tls.demands(settings.instance(), member.instance()))
                                 .isPresent())
                         .map(Member::address)

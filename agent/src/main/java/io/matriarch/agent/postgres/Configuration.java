@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
@@ -434,7 +435,7 @@ record Configuration(
                                 + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
                 if (settings.isMember(upstream)) {
                     values.put("primary_slot_name", settings.instance().slotName());
-                }
+                } else { settings.cluster().value(NamedSetting.UPSTREAM_SLOT).ifPresent(slot -> values.put("primary_slot_name", slot)); }
                 beLate(values);
             }
         }
@@ -468,7 +469,7 @@ record Configuration(
         values.add("tcp_user_timeout=8000 gssencmode=disable");
         // An adopted cluster may have certificates of its own.
         values.add(
-                inherited.isPresent() && settings.tls().isEmpty() && settings.isMember(upstream)
+                inherited.isPresent() && settings.tls().isEmpty() && settings.isMember(upstream) && !tls().towards(upstream).mode().isEncrypted()
                         ? "sslmode=prefer"
                         : tls().conninfo(upstream));
         return String.join(" ", values);

@@ -106,7 +106,7 @@ final class Convergence {
         return failures;
     }
 
-    private static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary)
+    static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary)
             throws SQLException {
         return SlotConvergence.plan(
                 settings.instance(),

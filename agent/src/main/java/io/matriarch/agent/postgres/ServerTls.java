@@ -119,7 +119,9 @@ record ServerTls(ServerSettings settings, Path secrets) {
     Client towards(Upstream server) {
         if (settings.isMember(server)) {
             var member = InstanceId.parse(server.instance());
-            return client(settings.tls().map(tls -> tls.towards(member)).orElse(SslMode.DISABLE), roots());
+            var issued = settings.tls().map(tls -> tls.towards(member)).orElse(SslMode.DISABLE);
+var ownRoots = settings.cluster().value(NamedSetting.REPLICATION_SSLROOTCERT).map(Path::of).orElseGet(this::roots);
+return settings.cluster().value(NamedSetting.REPLICATION_SSLMODE).filter(_ -> !issued.verifies()).map(declared -> client(declared, ownRoots)).orElseGet(() -> client(issued, roots()));
         }
         var cluster = settings.cluster();
         return client(
@@ -148,6 +150,6 @@ record ServerTls(ServerSettings settings, Path secrets) {
 
     /** Given a root certificate, libpq verifies the issuer in every mode. */
     private static Client client(SslMode mode, Path roots) {
-        return new Client(mode, Optional.of(roots).filter(_ -> mode == SslMode.VERIFY_FULL));
+        return new Client(mode, Optional.of(roots).filter(_ -> mode.verifies()));
     }
 }

@@ -1,5 +1,10 @@
 package io.matriarch.agent.rest;
 
+import javax.net.ssl.HttpsURLConnection;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.agent.patroni.PatroniKeys;
+import java.nio.charset.StandardCharsets;
+import java.net.URLEncoder;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -80,15 +85,16 @@ public final class RestHandover {
         var ofServices = config.settings().around().services().stream()
                 .map(ServiceSpec::check)
                 .flatMap(check -> Stream.of(check, ServiceMembers.POOLED + check));
-        var checks = Stream.concat(CHECKS.stream(), ofServices).distinct().toList();
+        var ofTags = PatroniKeys.tags(config).properties().stream().flatMap(tag -> Stream.of("/replica", "/read-only", "/sync", "/async").map(path -> "%s?tag_%s=%s".formatted(path, tag.getKey(), URLEncoder.encode(tag.getValue().asText(), StandardCharsets.UTF_8))));
+var checks = Stream.of(CHECKS.stream(), ofServices, ofTags).flatMap(some -> some).distinct().toList();
         warmUp(address.getAddress());
         var https = new Https(config);
         if (https.isServed()) {
             HttpsListener.warmUp(https);
         }
         var latest = ticker.nanos() + config.lease().ttl().toNanos();
-        var previous = PreviousAnswers.of(ask(address, checks), latest, writeDeadlineNanos.get());
-        return new RestHandover(address, RestServer.unbound(previous, https, ticker));
+        var previous = PreviousAnswers.of(ask(config.settings().declared(NamedSetting.REST_CERTFILE).isPresent() ? "https" : "http", address, checks), latest, writeDeadlineNanos.get());
+        return new RestHandover(RestServer.addressOf(config), RestServer.unbound(previous, https, ticker));
     }
 
     /** Binds the port if it is free. From then on {@link RestServer#start} for that port continues with this server. */
@@ -100,17 +106,16 @@ public final class RestHandover {
     /** Loads the classes of HTTP server and client. */
     private static void warmUp(InetAddress address) {
         try (var server = RestServer.forMetrics(address, 0, () -> "")) {
-            ask(new InetSocketAddress(address, server.port()), List.of("/metrics"));
+            ask("http", new InetSocketAddress(address, server.port()), List.of("/metrics"));
         } catch (IOException unavailable) {
             LOG.debug("cannot warm up the HTTP server: {}", unavailable.getMessage());
         }
     }
 
     /** Stops at the first request that fails. */
-    private static SortedMap<String, Integer> ask(InetSocketAddress agent, List<String> checks) {
+    private static SortedMap<String, Integer> ask(String scheme, InetSocketAddress agent, List<String> checks) {
         var host = agent.getAddress().getHostAddress();
-        var origin = (agent.getAddress() instanceof Inet6Address ? "http://[%s]:%d" : "http://%s:%d")
-                .formatted(host, agent.getPort());
+        var origin = (agent.getAddress() instanceof Inet6Address ? "%s://[%s]:%d" : "%s://%s:%d").formatted(scheme, host, agent.getPort());
         var statuses = new TreeMap<String, Integer>();
         for (var check : checks.stream().filter(path -> path.startsWith("/")).toList()) {
             try {
@@ -129,7 +134,8 @@ public final class RestHandover {
     private static int status(URI uri) throws IOException {
         var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         try {
-            connection.setRequestMethod("OPTIONS");
+            if (connection instanceof HttpsURLConnection tls) { Https.skipVerification(tls); }
+connection.setRequestMethod("OPTIONS");
             connection.setRequestProperty("Connection", "close");
             connection.setInstanceFollowRedirects(false);
             connection.setConnectTimeout((int) TIMEOUT.toMillis());

@@ -1,5 +1,7 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.spec.NamedSetting;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.tls.Https;
@@ -29,7 +31,8 @@ public final class RestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
     private static final int NO_CONTENT_LENGTH = -1;
 
-    private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
+    private static final Answer DENIED = Answer.text(403, "Access is denied");
+private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
 
     /** The server that {@link RestHandover} has bound for the agent of this process, until that agent has started. */
     private static final AtomicReference<RestServer> BOUND_AHEAD = new AtomicReference<>();
@@ -40,12 +43,18 @@ public final class RestServer implements AutoCloseable {
     private final Optional<Https> https;
 
     private volatile Optional<HttpsListener> listener = Optional.empty();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    
+/** A socket reports the wildcard address in another form. */
+private volatile Optional<InetSocketAddress> requested = Optional.empty();
+
+private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private volatile BiFunction<String, SortedMap<String, String>, Answer> answers = (_, _) -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
     private volatile Function<WriteApi.Call, Answer> writes = _ -> WriteApi.DISABLED;
 
-    private RestServer(HttpServer server, Optional<Https> https) {
+    private volatile Supplier<Optional<Snapshot>> snapshots = Optional::empty;
+
+private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
         this.https = https;
         server.setExecutor(threads);
@@ -65,7 +74,10 @@ public final class RestServer implements AutoCloseable {
         return start(new InetSocketAddress(address, port), Optional.empty(), snapshots, inquiry, ticker);
     }
 
-    /** The same, with HTTPS if {@code https} serves it now. */
+    /** Where the REST port listens. */
+public static InetSocketAddress addressOf(AgentConfig config) { var settings = config.settings(); return new InetSocketAddress(InetAddress.ofLiteral(settings.value(NamedSetting.REST_LISTEN).orElse(config.address().value())), settings.restPort()); }
+
+/** The same, with HTTPS if {@code https} serves it now. */
     public static RestServer start(
             InetSocketAddress wanted,
             Https https,
@@ -84,9 +96,10 @@ public final class RestServer implements AutoCloseable {
             Ticker ticker)
             throws IOException {
         var ahead = Optional.ofNullable(BOUND_AHEAD.get())
-                .filter(rest -> rest.address().equals(wanted));
+                .filter(rest -> rest.requested.equals(Optional.of(wanted)));
         var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
-        rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
+        rest.snapshots = snapshots;
+rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
         if (ahead.isPresent()) {
             https.ifPresent(own -> rest.listener.ifPresent(open -> open.continueWith(own)));
             BOUND_AHEAD.set(null);
@@ -171,7 +184,8 @@ public final class RestServer implements AutoCloseable {
             return false;
         }
         server.start();
-        BOUND_AHEAD.set(this);
+        requested = Optional.of(address);
+BOUND_AHEAD.set(this);
         return true;
     }
 
@@ -224,7 +238,10 @@ public final class RestServer implements AutoCloseable {
     private void write(HttpExchange exchange) throws IOException {
         var headers = exchange.getRequestHeaders();
         var peer = exchange.getRemoteAddress();
-        var answer = writes.apply(new WriteApi.Call(
+        var client = listener.flatMap(relay -> relay.clientBehind(peer)).orElse(peer.getAddress());
+var allowlist = snapshots.get().flatMap(seen -> seen.config().settings().value(NamedSetting.REST_ALLOWLIST));
+if (allowlist.filter(allowed -> !allowed.contains(client.getAddress())).isPresent()) { send(exchange, DENIED, true); return; }
+var answer = writes.apply(new WriteApi.Call(
                 exchange.getRequestMethod(),
                 String.valueOf(exchange.getRequestURI().getPath()),
                 Optional.ofNullable(headers.getFirst("Authorization")),
@@ -233,9 +250,7 @@ public final class RestServer implements AutoCloseable {
                 new String(
                         exchange.getRequestBody().readNBytes(WriteApi.LARGEST_BODY_BYTES + 1),
                         StandardCharsets.ISO_8859_1),
-                Optional.of(listener.flatMap(relay -> relay.clientBehind(peer))
-                        .orElse(peer.getAddress())
-                        .getHostAddress())));
+                Optional.of(client.getHostAddress())));
         if (answer.equals(WriteApi.DISABLED)) {
             exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
         } else if (answer.status() == WriteApi.UNAUTHORIZED) {

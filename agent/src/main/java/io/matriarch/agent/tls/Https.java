@@ -1,5 +1,15 @@
 package io.matriarch.agent.tls;
 
+import java.util.stream.Collectors;
+import java.nio.file.Files;
+import javax.net.ssl.HttpsURLConnection;
+import java.util.List;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import io.matriarch.pem.internal.PrivateKeys;
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.TlsConfig.Certificate;
 import java.io.ByteArrayInputStream;
@@ -26,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class Https {
 
     private static final int SESSIONS = 256;
+private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
 
     /** The key store exists in memory only. */
     private static final char[] NO_PASSWORD = {};
@@ -34,6 +45,7 @@ public final class Https {
 
     private volatile AgentConfig config;
     private volatile @Nullable Certificate certificate;
+private volatile boolean served;
     private @Nullable Loaded loaded;
 
     public Https(AgentConfig config) {
@@ -42,15 +54,19 @@ public final class Https {
     }
 
     static boolean isWantedBy(AgentConfig config) {
-        return config.settings().usesHttps() && config.tls().isPresent();
-    }
+        return isIssued(config) || config.settings().declared(NamedSetting.REST_CERTFILE).isPresent(); }
+
+private static boolean isIssued(AgentConfig config) { return config.settings().usesHttps() && config.tls().isPresent(); }
+
+/** For reading from a REST port what is no secret and proves nothing. */
+public static void skipVerification(HttpsURLConnection connection) throws IOException { connection.setSSLSocketFactory(Handshake.unverified()); connection.setHostnameVerifier((_, _) -> true); }
 
     /** Whether HTTPS begins with this configuration; the port has to be opened again then. */
     public boolean begin(AgentConfig next) {
         if (isServed() || !isWantedBy(next)) {
             return false;
         }
-        certificate = next.tls().orElseThrow().certificate();
+        served = true; consider(next);
         return true;
     }
 
@@ -63,7 +79,7 @@ public final class Https {
     }
 
     public boolean isServed() {
-        return certificate != null;
+        return served;
     }
 
     /** Members are answered in any case, so that no order of their changes makes a health check fail. */
@@ -79,13 +95,28 @@ public final class Https {
                         member -> member.equals(client) || (member.isLoopbackAddress() && client.isLoopbackAddress()));
     }
 
-    synchronized SSLSocketFactory sockets() throws IOException {
-        var wanted = Objects.requireNonNull(certificate);
-        if (loaded == null || !loaded.certificate().equals(wanted)) {
-            loaded = new Loaded(wanted, sockets(wanted));
-        }
-        return loaded.sockets();
-    }
+/** The user's files are read for each handshake. While they are unusable, as in the middle of a renewal, the last certificate stays. */
+synchronized SSLSocketFactory sockets() throws IOException {
+var known = loaded;
+try {
+var wanted = wanted();
+if (known == null || !known.certificate().equals(wanted)) { known = new Loaded(wanted, sockets(wanted)); loaded = known; }
+} catch (IOException unusable) { if (known == null) { throw unusable; } }
+return known.sockets();
+}
+
+private Certificate wanted() throws IOException {
+var settings = config.settings();
+var own = settings.value(NamedSetting.REST_CERTFILE).filter(_ -> !isIssued(config));
+if (own.isEmpty()) { return Optional.ofNullable(certificate).orElseThrow(() -> new IOException("there is no certificate")); }
+var chain = CERTIFICATE.matcher(read(own.get())).results().map(block -> block.group() + "\n").collect(Collectors.joining());
+return new Certificate(chain, new Secret(read(settings.value(NamedSetting.REST_KEYFILE).orElse(own.get()))), List.of(), "");
+}
+
+private static String read(String file) throws IOException { return Files.readString(Path.of(file), StandardCharsets.ISO_8859_1); }
+
+/** @throws IOException if HTTPS is to be served and cannot be */
+public void check() throws IOException { if (isServed()) { sockets(); } }
 
     private static SSLSocketFactory sockets(Certificate certificate) throws IOException {
         try {
@@ -93,11 +124,8 @@ public final class Https {
                     .generateCertificates(
                             new ByteArrayInputStream(certificate.chainPem().getBytes(StandardCharsets.US_ASCII)))
                     .toArray(java.security.cert.Certificate[]::new);
-            var encoded =
-                    Base64.getMimeDecoder().decode(certificate.keyPem().value().replaceAll("-----[A-Z ]+-----", ""));
-            var key = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm())
-                    .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            // Not PKCS #12, whose key derivation takes a new JVM longer than a health check waits.
+            var key = PrivateKeys.read(certificate.keyPem());
+// Not PKCS #12, whose key derivation takes a new JVM longer than a health check waits.
             var store = KeyStore.getInstance("JKS");
             store.load(null, null);
             store.setKeyEntry("instance", key, NO_PASSWORD, chain);

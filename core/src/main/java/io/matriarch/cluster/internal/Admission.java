@@ -97,9 +97,8 @@ public enum Admission {
         };
     }
 
-    private static Admission duringBackup(Requested requested, boolean there) {
-        return switch (requested) {
-            case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
+    private static Admission duringBackup(Requested requested, boolean there) { return switch (requested) { case HANDS_OFF, ROLLING_RESTART, DUE -> BUSY;
+case RELEASE -> SUPERSEDES;
             case UPGRADE -> NOT_READY;
             case BACKUP, RESTORE -> there ? BUSY : ALLOWED;
             case JOB -> ALLOWED;

@@ -12,8 +12,7 @@ import java.util.Optional;
 public enum SslMode {
     DISABLE,
     PREFER,
-    REQUIRE,
-    VERIFY_FULL;
+    REQUIRE, VERIFY_CA, VERIFY_FULL;
 
     public static Optional<SslMode> of(String word) {
         return Arrays.stream(values()).filter(mode -> mode.word().equals(word)).findFirst();
@@ -25,6 +24,8 @@ public enum SslMode {
 
     /** Whether a connection is never made without TLS. */
     public boolean isEncrypted() {
-        return this == REQUIRE || this == VERIFY_FULL;
-    }
+        return this == REQUIRE || verifies(); }
+
+/** Whether it needs a root certificate. */
+public boolean verifies() { return this == VERIFY_CA || this == VERIFY_FULL; }
 }

@@ -20,6 +20,9 @@ public MemberNames { declared = Collections.unmodifiableSortedMap(new TreeMap<>(
 
 public static MemberNames of(ClusterSettings settings) { return settings.declared(NamedSetting.MEMBER_NAMES).map(MemberNames::parse).orElse(NONE); }
 
+/** By the settings of {@code self}, which keeps its name although an inventory has left it out. */
+public static MemberNames of(ClusterSettings settings, InstanceId self) { var names = new TreeMap<>(of(settings).declared); settings.declared(NamedSetting.MEMBER_NAME).ifPresent(name -> names.put(self, name)); return new MemberNames(names); }
+
 private static MemberNames parse(String text) {
 var names = new TreeMap<InstanceId, String>();
 for (var pair : text.split(",", -1)) { var parts = pair.split("=", 2); names.put(InstanceId.parse(parts[0]), parts[1]); }

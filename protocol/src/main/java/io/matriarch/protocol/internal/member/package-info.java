@@ -1,4 +1,4 @@
-/** How members appear to programs that were written for Patroni. No API. Open {@link MemberNames}. */
+/** What members keep of a Patroni installation: their names, and their access to its etcd. No API. Open {@link MemberNames}. */
 @NullMarked
 package io.matriarch.protocol.internal.member;
 
