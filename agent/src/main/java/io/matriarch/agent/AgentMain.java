@@ -227,7 +227,7 @@ public final class AgentMain {
             AgentConfig config, Home home, List<ProcessHandle> replaced, LeaderLease lease, Waiting waiting)
             throws IOException {
         lease.configure(config.settings());
-var base = Path.of(config.baseDirectory());
+        var base = Path.of(config.baseDirectory());
         for (var old : replaced) {
             AgentReplacement.prepare(config, home, lease, waiting);
             AgentReplacement.end(old, config, waiting);

@@ -21,8 +21,6 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -173,18 +171,19 @@ final class AgentProcess {
 
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
         var inquiry = new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served);
-        return RestServer.start(
-                        RestServer.addressOf(config),
-                        https,
-                        snapshot,
-                        inquiry,
-                        ticker)
+        return RestServer.start(RestServer.addressOf(config), https, snapshot, inquiry, ticker)
                 .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()));
     }
 
     /** Before the agent sees that configuration: once it has confirmed it, the other members check this port over HTTPS. */
     private void configureAhead(Input input, RestPort port) {
-        if (input instanceof Input.Received(var _, ToAgent.Configure(var next))) { lease.configure(next.settings()); if (https.begin(next)) { HttpsListener.warmUp(https); port.reopen(); } }
+        if (input instanceof Input.Received(var _, ToAgent.Configure(var next))) {
+            lease.configure(next.settings());
+            if (https.begin(next)) {
+                HttpsListener.warmUp(https);
+                port.reopen();
+            }
+        }
     }
 
     private CertificateWatch watchCertificates(Supplier<Optional<Snapshot>> snapshot) {

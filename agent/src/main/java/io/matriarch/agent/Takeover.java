@@ -1,6 +1,5 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.postgres.AdoptedServer;
 import io.matriarch.agent.postgres.DataLocation;
@@ -9,6 +8,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.RestHandover;
+import io.matriarch.agent.tls.Https;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
@@ -111,7 +111,8 @@ final class Takeover {
             throw new IOException("etcd is unreachable from this host: " + config.etcdEndpoints());
         }
         new Https(config).check();
-server.prepare(plan.assignment() instanceof Assignment.Lead lead && lead.upstream().isEmpty());
+        server.prepare(plan.assignment() instanceof Assignment.Lead lead
+                && lead.upstream().isEmpty());
         var watchdog = startWatchdog();
         if (plan.stopsPatroni()) {
             runScript("check-patroni", () -> {});
@@ -125,7 +126,12 @@ server.prepare(plan.assignment() instanceof Assignment.Lead lead && lead.upstrea
         }
         var pledge = Pledge.NONE.accept(plan.assignment());
         if (plan.assignment() instanceof Assignment.Lead lead) {
-            if (lead.upstream().isPresent()) { server.createSlots(); server.takeAsStandby(StandbyLeading.server(lead.upstream().get())); } else { server.takeAsPrimary(plan.synchronousStandbyNames()); }
+            if (lead.upstream().isPresent()) {
+                server.createSlots();
+                server.takeAsStandby(StandbyLeading.server(lead.upstream().get()));
+            } else {
+                server.takeAsPrimary(plan.synchronousStandbyNames());
+            }
             pledge = pledge.withLease(acquire(lead));
         } else {
             server.takeAsStandby(AgentDecider.followed(plan.assignment()).orElseThrow());

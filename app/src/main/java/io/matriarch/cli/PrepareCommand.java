@@ -1,11 +1,17 @@
 package io.matriarch.cli;
 
 import io.matriarch.host.Finding;
+import io.matriarch.host.InventorySource;
 import io.matriarch.host.Prepare;
+import io.matriarch.inventory.InventoryParser;
+import io.matriarch.inventory.InventoryReading;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,6 +26,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  sudo matriarch prepare inventory.yml --dry-run",
             "  sudo matriarch prepare inventory.yml --ssh-user admin --accept-new-host-keys",
+            "  sudo matriarch prepare --patroni http://10.10.10.11:8008",
             "",
             "Runs on the orchestrator's machine. It checks all hosts before it changes any, can be repeated,"
                     + " and never touches an existing PostgreSQL cluster or etcd."
@@ -30,9 +37,20 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private HostOptions shared;
 
-    @Parameters(paramLabel = "INVENTORY", description = "Inventory file (YAML).")
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
-    private Path inventory;
+    @Parameters(paramLabel = "INVENTORY", arity = "0..1", description = "Inventory file (YAML).")
+    private @Nullable Path inventory;
+
+    @Option(
+            names = "--patroni",
+            paramLabel = "URL",
+            description = "Instead of an inventory: prepare the members of this Patroni cluster for `adopt`.")
+    private @Nullable String patroni;
+
+    @Option(
+            names = "--name",
+            paramLabel = "CLUSTER",
+            description = "With --patroni: the cluster's name, as for `adopt` (default: Patroni's scope).")
+    private @Nullable ClusterName name;
 
     @Option(names = "--dry-run", description = "Check the hosts and print the steps without running them.")
     private boolean dryRun;
@@ -49,7 +67,7 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
         try {
             result = Prepare.run(new Prepare.Request(
                     shared.options(),
-                    shared.inventory(inventory),
+                    source(shell),
                     dryRun,
                     acceptNewHostKeys,
                     shell::say,
@@ -66,6 +84,20 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
         return ExitCode.DONE;
     }
 
+    private InventorySource source(Shell shell) {
+        if (inventory != null && patroni == null && name == null) {
+            return shared.inventory(inventory);
+        }
+        if (inventory != null || patroni == null) {
+            throw CliFailure.usage("expected either INVENTORY, or --patroni URL [--name CLUSTER]");
+        }
+        var text = new PatroniMembers(patroni, shell::say).inventory(name);
+        return switch (InventoryParser.parse("Patroni's members", text, new TreeMap<>())) {
+            case InventoryReading.Accepted(var members) -> new InventorySource(members, text);
+            case InventoryReading.Refused(var errors) -> throw CallerSecrets.invalid(errors);
+        };
+    }
+
     private String conclusion(Prepare.Result result) {
         var summary = FindingLines.summary(result.findings());
         var steps = FindingLines.plural(result.steps(), "step");
@@ -78,7 +110,8 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
                 if (Finding.anyError(result.findings())) {
                     throw CliFailure.failed("%s, but the hosts are not ready: %s".formatted(done, summary));
                 }
-                yield "the hosts are ready; %s. Next: matriarch apply %s".formatted(done, inventory);
+                yield "the hosts are ready; %s. Next: matriarch %s"
+                        .formatted(done, patroni == null ? "apply " + inventory : "adopt --patroni URL --out FILE");
             }
         };
     }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -22,6 +23,7 @@ public final class TestHosts implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     private final String name;
+    private final Map<String, String> environment;
 
     /** @param output standard output and standard error together */
     public record Result(int exitCode, String output) {
@@ -35,7 +37,8 @@ public final class TestHosts implements AutoCloseable {
         }
     }
 
-    private TestHosts(String name) {
+    private TestHosts(String name, Map<String, String> environment) {
+        this.environment = environment;
         this.name = name;
     }
 
@@ -46,7 +49,15 @@ public final class TestHosts implements AutoCloseable {
      * @param subnet the first three numbers of an IPv4 address; this machine gets {@code subnet.1}
      */
     public static TestHosts boot(String name, String subnet, int first, int count) {
-        var hosts = new TestHosts(name);
+        return boot(new TestHosts(name, Map.of()), subnet, first, count);
+    }
+
+    /** The same with Debian 13, whatever the environment says. */
+    public static TestHosts bootDebian13(String name, String subnet, int first, int count) {
+        return boot(new TestHosts(name, Map.of("TEST_HOSTS_DEBIAN", "13")), subnet, first, count);
+    }
+
+    private static TestHosts boot(TestHosts hosts, String subnet, int first, int count) {
         hosts.close();
         hosts.call("up", String.valueOf(count), "--subnet", subnet, "--first", String.valueOf(first));
         return hosts;
@@ -136,9 +147,10 @@ public final class TestHosts implements AutoCloseable {
         }
     }
 
-    private static int await(List<String> command, Path input, Path output) throws IOException, InterruptedException {
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+    private int await(List<String> command, Path input, Path output) throws IOException, InterruptedException {
+        var builder = new ProcessBuilder(command);
+        builder.environment().putAll(environment);
+        var process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try (var stdin = process.getOutputStream()) {

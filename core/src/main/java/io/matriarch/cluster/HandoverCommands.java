@@ -59,8 +59,6 @@ public final class HandoverCommands {
                 : pause;
     }
 
-
-
     static HandoverKind kindOf(ClusterCommand.Release command) {
         return command.toPatroni() ? HandoverKind.TO_PATRONI : HandoverKind.TO_REPLICATION;
     }

@@ -147,7 +147,9 @@ public final class HandoverProgress {
     /** A standby needs its former slot until it streams from its new one. */
     private boolean hasRecovered() {
         return ClusterReactions.isCalm(state)
-                && (state.isStandby() ? whyNotPrimary(primary()).isEmpty() : context().primaryServes())
+                && (state.isStandby()
+                        ? whyNotPrimary(primary()).isEmpty()
+                        : context().primaryServes())
                 && (context().hasLasted(handover.since(), HandoverRecovery.TIMEOUT)
                         || standbys()
                                 .map(InstanceState::id)
@@ -271,7 +273,11 @@ public final class HandoverProgress {
     }
 
     private Optional<String> whyNotPrimary(InstanceId id) {
-        var serves = seen.node(id).word().filter(report -> state.isStandby() ? report.holdsAsStandby() : report.servesWrites()).isPresent(); return unless(id, serves, "it is not a primary that holds the leader key");
+        var serves = seen.node(id)
+                .word()
+                .filter(report -> state.isStandby() ? report.holdsAsStandby() : report.servesWrites())
+                .isPresent();
+        return unless(id, serves, "it is not a primary that holds the leader key");
     }
 
     /** A delayed standby streams again only when it has applied the WAL that it has. */

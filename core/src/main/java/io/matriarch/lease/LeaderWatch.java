@@ -1,8 +1,8 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,8 +19,10 @@ public interface LeaderWatch extends AutoCloseable {
     Subscription watch(
             ClusterName cluster, String namespace, List<String> declaredEndpoints, Consumer<LeaderKey> listener);
 
-/** The same in the etcd that {@code settings} name, which may be external. */
-default Subscription watch(ClusterName cluster, ClusterSettings settings, Consumer<LeaderKey> listener) { return watch(cluster, settings.namespace(), settings.etcdEndpoints(), listener); }
+    /** The same in the etcd that {@code settings} name, which may be external. */
+    default Subscription watch(ClusterName cluster, ClusterSettings settings, Consumer<LeaderKey> listener) {
+        return watch(cluster, settings.namespace(), settings.etcdEndpoints(), listener);
+    }
 
     @Override
     void close();

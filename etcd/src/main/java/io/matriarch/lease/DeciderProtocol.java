@@ -1,6 +1,5 @@
 package io.matriarch.lease;
 
-import java.util.function.Function;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderSnapshot.Stored;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -43,10 +43,12 @@ public final class DeciderProtocol {
     private final List<Operation> reads = new ArrayList<>();
 
     /** @param members whose keys are read with each view */
-    public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members) { this(keys, members, InstanceId::value); }
+    public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members) {
+        this(keys, members, InstanceId::value);
+    }
 
-/** @param names of the members in Patroni's keys */
-public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members, Function<InstanceId, String> names) {
+    /** @param names of the members in Patroni's keys */
+    public DeciderProtocol(DeciderKeys keys, Collection<InstanceId> members, Function<InstanceId, String> names) {
         this.keys = keys;
         this.members = List.copyOf(members);
         reads.addAll(new LeaderTransactions(keys.cluster()).read().then());

@@ -1,10 +1,10 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.agent.AgentConfig;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchResponse;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
+import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
@@ -38,18 +38,42 @@ public final class EtcdAddressKey implements AddressKey {
      */
     public EtcdAddressKey(
             List<String> endpoints, EtcdAdmission admission, String namespace, InstanceId self, Ticker ticker) {
-// No cluster has a dot in its name. Agents of before have their claims there, too.
-this(endpoints, admission, LeaderKeys.of(namespace + ".address/", self.cluster()).leader(), namespace, self, ticker); }
+        // No cluster has a dot in its name. Agents of before have their claims there, too.
+        this(
+                endpoints,
+                admission,
+                LeaderKeys.of(namespace + ".address/", self.cluster()).leader(),
+                namespace,
+                self,
+                ticker);
+    }
 
-/** In an external etcd the key is below the cluster's prefix, to which its user may be confined. */
-public static EtcdAddressKey of(AgentConfig config, EtcdAdmission admission, Ticker ticker) {
-var namespace = config.settings().namespace(); var self = config.instance();
-return config.settings().usesExternalEtcd() ? new EtcdAddressKey(config.etcdEndpoints(), admission, LeaderKeys.of(namespace, self.cluster()).named("address"), namespace, self, ticker) : new EtcdAddressKey(config.etcdEndpoints(), admission, namespace, self, ticker); }
+    /** In an external etcd the key is below the cluster's prefix, to which its user may be confined. */
+    public static EtcdAddressKey of(AgentConfig config, EtcdAdmission admission, Ticker ticker) {
+        var namespace = config.settings().namespace();
+        var self = config.instance();
+        return config.settings().usesExternalEtcd()
+                ? new EtcdAddressKey(
+                        config.etcdEndpoints(),
+                        admission,
+                        LeaderKeys.of(namespace, self.cluster()).named("address"),
+                        namespace,
+                        self,
+                        ticker)
+                : new EtcdAddressKey(config.etcdEndpoints(), admission, namespace, self, ticker);
+    }
 
-private EtcdAddressKey(List<String> endpoints, EtcdAdmission admission, String key, String namespace, InstanceId self, Ticker ticker) { this.ticker = ticker;
+    private EtcdAddressKey(
+            List<String> endpoints,
+            EtcdAdmission admission,
+            String key,
+            String namespace,
+            InstanceId self,
+            Ticker ticker) {
+        this.ticker = ticker;
         this.channels = new EtcdChannels(endpoints, admission);
-this.key = key;
-this.epochKey = LeaderKeys.of(namespace, self.cluster()).epoch();
+        this.key = key;
+        this.epochKey = LeaderKeys.of(namespace, self.cluster()).epoch();
         this.self = self.value();
         this.heardNanos = ticker.nanos();
     }

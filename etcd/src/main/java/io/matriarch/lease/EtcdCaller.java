@@ -1,12 +1,12 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.agent.EtcdAccess;
-import java.util.function.Function;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Carries out the steps of a protocol in etcd without blocking its caller. */
 public interface EtcdCaller {
@@ -32,10 +32,14 @@ public interface EtcdCaller {
         /** @param declaredEndpoints as in {@link LeaderWatch#watch} */
         EtcdCaller of(List<String> declaredEndpoints);
 
-/** For the etcd that {@code settings} name, which may be external. */
-default EtcdCaller of(ClusterName cluster, ClusterSettings settings) { return of(settings.etcdEndpoints()); }
+        /** For the etcd that {@code settings} name, which may be external. */
+        default EtcdCaller of(ClusterName cluster, ClusterSettings settings) {
+            return of(settings.etcdEndpoints());
+        }
 
-/** Does {@code work} in an external etcd, with credentials that are not stored yet. */
-default <T> T trying(List<String> endpoints, EtcdAccess access, Function<EtcdCaller, T> work) { return work.apply(of(endpoints)); }
+        /** Does {@code work} in an external etcd, with credentials that are not stored yet. */
+        default <T> T trying(List<String> endpoints, EtcdAccess access, Function<EtcdCaller, T> work) {
+            return work.apply(of(endpoints));
+        }
     }
 }

@@ -1,10 +1,10 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.List;
@@ -50,9 +50,12 @@ public final class EtcdLeaderLease implements LeaderLease {
         return new EtcdLeaderLease(channels, namespace, other, ticker);
     }
 
-    @Override public void configure(ClusterSettings settings) { protocol.configure(settings); }
+    @Override
+    public void configure(ClusterSettings settings) {
+        protocol.configure(settings);
+    }
 
-@Override
+    @Override
     public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
         return channels.result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, patience));
     }

@@ -1,8 +1,6 @@
 package io.matriarch.lease;
 
 import io.matriarch.protocol.agent.EtcdAccess;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.Ticker;
 import java.util.HashMap;
@@ -11,13 +9,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Leader keys in a real etcd. A listener is told from a virtual thread that it shares with those of other clusters: it must not block. */
 public final class EtcdLeaderWatch implements LeaderWatch {
 
     private final EtcdChoice choice;
     private final Function<List<String>, EtcdAdmission> admissions;
-private final Ticker ticker;
+    private final Ticker ticker;
     private final Map<List<String>, EtcdChannels> channels = new ConcurrentHashMap<>();
     private final Map<EtcdChannels, EtcdCaller> callers = new ConcurrentHashMap<>();
     private final Set<ClusterWatch> running = ConcurrentHashMap.newKeySet();
@@ -28,12 +28,18 @@ private final Ticker ticker;
     private record Scope(EtcdChannels etcd, String namespace) {}
 
     /** Connects to nothing yet. */
-    public EtcdLeaderWatch(EtcdChoice choice, Ticker ticker) { this(choice, choice::admission, ticker); }
+    public EtcdLeaderWatch(EtcdChoice choice, Ticker ticker) {
+        this(choice, choice::admission, ticker);
+    }
 
-/** For an external etcd. {@code access} is asked before each new connection, and may block. */
-public static EtcdLeaderWatch external(Supplier<EtcdAccess> access, Ticker ticker) { return new EtcdLeaderWatch(new EtcdChoice(List.of()), _ -> new EtcdAdmission(EtcdAccess.OPEN, access), ticker); }
+    /** For an external etcd. {@code access} is asked before each new connection, and may block. */
+    public static EtcdLeaderWatch external(Supplier<EtcdAccess> access, Ticker ticker) {
+        return new EtcdLeaderWatch(new EtcdChoice(List.of()), _ -> new EtcdAdmission(EtcdAccess.OPEN, access), ticker);
+    }
 
-private EtcdLeaderWatch(EtcdChoice choice, Function<List<String>, EtcdAdmission> admissions, Ticker ticker) { this.choice = choice; this.admissions = admissions;
+    private EtcdLeaderWatch(EtcdChoice choice, Function<List<String>, EtcdAdmission> admissions, Ticker ticker) {
+        this.choice = choice;
+        this.admissions = admissions;
         this.ticker = ticker;
     }
 

@@ -37,10 +37,14 @@ public record LeaderKeys(String prefix) {
     }
 
     /** What one member says of itself. */
-    String member(InstanceId instance) { return member(instance.value()); }
+    String member(InstanceId instance) {
+        return member(instance.value());
+    }
 
-/** By the member's {@code patroni_name}. */
-String member(String name) { return prefix + "members/" + name; }
+    /** By the member's {@code patroni_name}. */
+    String member(String name) {
+        return prefix + "members/" + name;
+    }
 
     /** Any other key, such as {@code status}. */
     String named(String name) {

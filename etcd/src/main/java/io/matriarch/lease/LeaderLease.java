@@ -1,10 +1,10 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -186,6 +186,6 @@ public interface LeaderLease extends AutoCloseable {
             Optional<LeaseHandle> leader,
             SortedMap<String, String> clusterKeys) {}
 
-/** Takes the members' names from the cluster's latest settings. This instance's own never changes. */
-default void configure(ClusterSettings settings) {}
+    /** Takes the members' names from the cluster's latest settings. This instance's own never changes. */
+    default void configure(ClusterSettings settings) {}
 }

@@ -1,11 +1,11 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderSnapshot.Stored;
 import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public final class LeaderTransactions {
     private final LeaderKeys keys;
     private final List<Operation> readAll;
     private final EtcdTransaction read;
-private volatile MemberNames names = MemberNames.NONE;
+    private volatile MemberNames names = MemberNames.NONE;
 
     public LeaderTransactions(LeaderKeys keys) {
         this.keys = keys;
@@ -29,12 +29,16 @@ private volatile MemberNames names = MemberNames.NONE;
         this.read = new EtcdTransaction(List.of(), readAll, List.of());
     }
 
-    void use(MemberNames latest) { names = latest; }
+    void use(MemberNames latest) {
+        names = latest;
+    }
 
-/** What the keys that Patroni's tools read call the instance with that id. */
-String shown(String instance) { return names.equals(MemberNames.NONE) ? instance : names.nameOf(InstanceId.parse(instance)); }
+    /** What the keys that Patroni's tools read call the instance with that id. */
+    String shown(String instance) {
+        return names.equals(MemberNames.NONE) ? instance : names.nameOf(InstanceId.parse(instance));
+    }
 
-/** Reads leader, epoch and standbys as of one revision; linearizable, as all reads here. */
+    /** Reads leader, epoch and standbys as of one revision; linearizable, as all reads here. */
     public EtcdTransaction read() {
         return read;
     }
@@ -46,8 +50,8 @@ String shown(String instance) { return names.equals(MemberNames.NONE) ? instance
     EtcdTransaction take(LeaderSnapshot seen, EpochRecord record, Optional<StandbyRecord> standbys, long leaseId) {
         var writes = new ArrayList<Operation>();
         writes.add(new Operation.Write(keys.epoch(), record.text(), 0));
-        standbys.ifPresent(
-                set -> writes.add(new Operation.Write(keys.standbys(), StandbyKey.text(set, shown(record.takenBy()), names), 0)));
+        standbys.ifPresent(set -> writes.add(
+                new Operation.Write(keys.standbys(), StandbyKey.text(set, shown(record.takenBy()), names), 0)));
         writes.add(new Operation.Write(keys.leader(), shown(record.takenBy()), leaseId));
         return new EtcdTransaction(
                 List.of(
@@ -114,7 +118,13 @@ String shown(String instance) { return names.equals(MemberNames.NONE) ? instance
 
     /** What {@link #read}, or {@link #take} in vain, has read. */
     public static LeaderSnapshot snapshot(EtcdTransaction.Answer answer) {
-        return new LeaderSnapshot(answer.read().get(0).map(leader -> answer.read().get(1).flatMap(epoch -> withId(leader, epoch)).orElse(leader)),
+        return new LeaderSnapshot(
+                answer.read()
+                        .get(0)
+                        .map(leader -> answer.read()
+                                .get(1)
+                                .flatMap(epoch -> withId(leader, epoch))
+                                .orElse(leader)),
                 answer.read().get(1),
                 answer.read().get(2),
                 answer.revision(),
@@ -122,11 +132,14 @@ String shown(String instance) { return names.equals(MemberNames.NONE) ? instance
     }
 
     /** The leader key may hold a {@code patroni_name}. If {@link #take} wrote it, the epoch key has the same revision and the instance's id. */
-private static Optional<Stored> withId(Stored leader, Stored epoch) {
-return leader.modRevision() != epoch.modRevision() || epoch.value().endsWith(" " + leader.value()) ? Optional.empty() : EpochRecord.parse(epoch.value()).map(record -> new Stored(record.takenBy(), leader.modRevision(), leader.leaseId()));
-}
+    private static Optional<Stored> withId(Stored leader, Stored epoch) {
+        return leader.modRevision() != epoch.modRevision() || epoch.value().endsWith(" " + leader.value())
+                ? Optional.empty()
+                : EpochRecord.parse(epoch.value())
+                        .map(record -> new Stored(record.takenBy(), leader.modRevision(), leader.leaseId()));
+    }
 
-/** What {@link #readOne} has read. */
+    /** What {@link #readOne} has read. */
     static Optional<Stored> one(EtcdTransaction.Answer answer) {
         return answer.read().getFirst();
     }

@@ -1,7 +1,5 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.lease.EtcdReply.Answer;
 import io.matriarch.lease.EtcdReply.NoSuchLease;
 import io.matriarch.lease.EtcdReply.Silence;
@@ -18,6 +16,8 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +47,13 @@ public final class LeaseProtocol {
         this.self = self.value();
         var keys = LeaderKeys.of(namespace, self.cluster());
         this.transactions = new LeaderTransactions(keys);
-        this.member = new MemberKey(transactions, () -> keys.member(transactions.shown(self.value()))); }
+        this.member = new MemberKey(transactions, () -> keys.member(transactions.shown(self.value())));
+    }
 
-/** As {@link LeaderLease#configure}. */
-public void configure(ClusterSettings settings) { transactions.use(MemberNames.of(settings, InstanceId.parse(self))); }
+    /** As {@link LeaderLease#configure}. */
+    public void configure(ClusterSettings settings) {
+        transactions.use(MemberNames.of(settings, InstanceId.parse(self)));
+    }
 
     /** As {@link LeaderLease#acquire}. */
     public LeaseStep<Acquisition> acquire(Epoch epoch, Claim claim, Duration ttl) {

@@ -1,6 +1,5 @@
 package io.matriarch.lease;
 
-import io.matriarch.protocol.internal.member.MemberNames;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -9,6 +8,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,16 +26,23 @@ public final class StandbyKey {
 
     private StandbyKey() {}
 
-    static String text(StandbyRecord record, String leader) { return text(record, leader, MemberNames.NONE); }
+    static String text(StandbyRecord record, String leader) {
+        return text(record, leader, MemberNames.NONE);
+    }
 
-/** Where members have other names, Patroni's field has those, and {@code instances} the ids. */
-static String text(StandbyRecord record, String leader, MemberNames names) {
+    /** Where members have other names, Patroni's field has those, and {@code instances} the ids. */
+    static String text(StandbyRecord record, String leader, MemberNames names) {
         var root = JSON.createObjectNode();
         root.put("leader", leader);
         var current = record.current();
         root.put("quorum", current.standbys().size() - current.acknowledgements());
         write(root, current);
-if (!names.equals(MemberNames.NONE)) { root.set("instances", root.get("sync_standby")); root.put("sync_standby", current.standbys().stream().map(names::nameOf).collect(Collectors.joining(","))); }
+        if (!names.equals(MemberNames.NONE)) {
+            root.set("instances", root.get("sync_standby"));
+            root.put(
+                    "sync_standby",
+                    current.standbys().stream().map(names::nameOf).collect(Collectors.joining(",")));
+        }
         root.put("epoch", record.epoch().value());
         var former = root.putArray("former");
         record.former().forEach(set -> write(former.addObject(), set));
@@ -63,7 +70,8 @@ if (!names.equals(MemberNames.NONE)) { root.set("instances", root.get("sync_stan
     }
 
     private static StandbySet set(JsonNode node) {
-        var names = node.path(node.has("instances") ? "instances" : "sync_standby").asText();
+        var names =
+                node.path(node.has("instances") ? "instances" : "sync_standby").asText();
         var standbys = names.isEmpty()
                 ? List.<InstanceId>of()
                 : Arrays.stream(names.split(",", -1)).map(InstanceId::parse).toList();

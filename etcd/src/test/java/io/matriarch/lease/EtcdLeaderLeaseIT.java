@@ -8,14 +8,19 @@ import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -59,6 +64,24 @@ class EtcdLeaderLeaseIT {
         assertThat(etcd.ctl("get", "/pg/pg-test/leader", "--print-value-only")).isEqualTo("pg-test-1");
         assertThat(etcd.ctl("get", "/pg/pg-test/epoch", "--print-value-only")).isEqualTo("1 pg-test-1");
         assertThat(one.renew(held, PATIENCE)).isEqualTo(new Renewal.Renewed(TTL));
+        assertThat(two.acquire(new Epoch(2), TTL, PATIENCE)).isEqualTo(new Acquisition.HeldBy("pg-test-1"));
+    }
+
+    @Test
+    void patronisKeysHaveAMembersNameAndOthersReadItsId() {
+        var standby = InstanceId.parse("pg-test-2");
+        one.configure(new MemberNames(new TreeMap<>(Map.of(InstanceId.parse("pg-test-1"), "a", standby, "b")))
+                .declaredIn(ClusterSettings.defaults()));
+        var held = taken(one.acquire(new Epoch(1), TTL, PATIENCE));
+        var standbys = StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(standby)));
+        one.recordStandbys(held, standbys, 0, PATIENCE);
+
+        assertThat(one.publish(leading("pg-test-1", held, "7"), PATIENCE)).isTrue();
+        var keys = two.shown(List.of("leader", "members/a", "sync"), PATIENCE).orElseThrow();
+        assertThat(keys).containsEntry("leader", "a").containsKey("members/a");
+        assertThat(keys.get("sync")).contains("\"leader\":\"a\"", "\"sync_standby\":\"b\"");
+        assertThat(StandbyKey.parse(keys.getOrDefault("sync", ""))).contains(standbys);
+        assertThat(one.affirm(held, PATIENCE)).isInstanceOf(Renewal.Renewed.class);
         assertThat(two.acquire(new Epoch(2), TTL, PATIENCE)).isEqualTo(new Acquisition.HeldBy("pg-test-1"));
     }
 

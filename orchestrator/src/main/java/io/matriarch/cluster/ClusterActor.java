@@ -594,14 +594,12 @@ public final class ClusterActor
             var self = context.getSelf();
             var life = lives;
             var told = new AtomicReference<LeaderKey>();
-            watch = Optional.of(surroundings
-                    .leaders()
-                    .watch(name, state.settings(), key -> {
-                        // A watch that polls says the same again and again.
-                        if (!key.equals(told.getAndSet(key))) {
-                            self.tell(new KeySeen(key, life));
-                        }
-                    }));
+            watch = Optional.of(surroundings.leaders().watch(name, state.settings(), key -> {
+                // A watch that polls says the same again and again.
+                if (!key.equals(told.getAndSet(key))) {
+                    self.tell(new KeySeen(key, life));
+                }
+            }));
         }
     }
 

@@ -1,13 +1,13 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.internal.member.MemberNames;
-import io.matriarch.protocol.spec.NamedSetting;
-import java.util.TreeMap;
 import io.matriarch.handover.HostSurvey.Patroni;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What does not carry over from a running cluster, or behaves differently afterwards. */
@@ -21,14 +21,23 @@ final class AdoptionNotes {
             "postgresql",
             "pause",
             "slots",
-            "ignore_slots", "synchronous_node_count", "standby_cluster", "pg_version", "pg_cluster", "pg_shard", "pg_group");
+            "ignore_slots",
+            "synchronous_node_count",
+            "standby_cluster",
+            "pg_version",
+            "pg_cluster",
+            "pg_shard",
+            "pg_group");
 
     private static final List<String> TIMINGS = List.of("ttl", "loop_wait", "retry_timeout");
 
     private static final Map<String, String> COUNTERPARTS = Map.of(
-            "failsafe_mode", "; Matriarch has its own, which is always on", "restapi.verify_client", ", so the REST API accepts no write requests");
+            "failsafe_mode",
+            "; Matriarch has its own, which is always on",
+            "restapi.verify_client",
+            ", so the REST API accepts no write requests");
 
-private final ClusterSpec spec;
+    private final ClusterSpec spec;
     private final ClusterSurvey survey;
     private final List<String> notes = new ArrayList<>();
 
@@ -40,7 +49,9 @@ private final ClusterSpec spec;
     static List<String> of(ClusterSpec spec, ClusterSurvey survey) {
         var all = new AdoptionNotes(spec, survey);
         survey.patroni().ifPresent(all::ofPatroni);
-        all.ofReplication(); all.ofVariables(); all.ofPooler();
+        all.ofReplication();
+        all.ofVariables();
+        all.ofPooler();
         return all.notes.stream().distinct().toList();
     }
 
@@ -50,7 +61,9 @@ private final ClusterSpec spec;
                 .map(host -> "%s: %s on %s%s, data in %s"
                         .formatted(
                                 host.instance(),
-                                !host.equals(survey.primary()) ? "standby" : survey.isStandbyCluster() ? "standby leader" : "primary",
+                                !host.equals(survey.primary())
+                                        ? "standby"
+                                        : survey.isStandbyCluster() ? "standby leader" : "primary",
                                 host.address(),
                                 host.patroni()
                                         .map(patroni -> ", Patroni's " + patroni.name())
@@ -84,7 +97,8 @@ private final ClusterSpec spec;
                 "Patroni's permanent slots are kept, but one that is dropped is not created again");
         var renamed = survey.hosts().stream()
                 .filter(host -> host.patroni()
-                        .filter(own -> !own.name().equals(MemberNames.of(spec.settings()).nameOf(host.instance())))
+                        .filter(own -> !own.name()
+                                .equals(MemberNames.of(spec.settings()).nameOf(host.instance())))
                         .isPresent())
                 .map(host -> host.patroni().orElseThrow().name() + " to " + host.instance())
                 .toList();
@@ -97,39 +111,89 @@ private final ClusterSpec spec;
                 "Patroni's keys are in its DCS '%s', Matriarch's in etcd with protocol 3; tools that read them must follow"
                         .formatted(patroni.dcs()));
         noteIf(
-                patroni.isOn("synchronous_mode") && !patroni.isOn("synchronous_mode_strict") && spec.settings().value(NamedSetting.SYNC_STRICT).orElseThrow(), "synchronous mode becomes strict: without a streaming standby, commits wait; pg_sync_strict: false keeps Patroni's behavior");
-noteIf(patroni.dynamic().at("/standby_cluster/host").asText().contains(","), "pg_upstream names one server, so the cluster no longer follows a failover among the hosts of standby_cluster; name a service address instead"); }
+                patroni.isOn("synchronous_mode")
+                        && !patroni.isOn("synchronous_mode_strict")
+                        && spec.settings().value(NamedSetting.SYNC_STRICT).orElseThrow(),
+                "synchronous mode becomes strict: without a streaming standby, commits wait; pg_sync_strict: false keeps Patroni's behavior");
+        noteIf(
+                patroni.dynamic().at("/standby_cluster/host").asText().contains(","),
+                "pg_upstream names one server, so the cluster no longer follows a failover among the hosts of standby_cluster; name a service address instead");
+    }
 
-/** What the hosts have and the inventory lacks. */
-private void ofVariables() {
-for (var host : survey.hosts()) {
-var declared = spec.instance(host.instance()).orElseThrow().settingsIn(spec.settings()).named().orElseGet(TreeMap::new);
-var found = host.variables();
-found.putAll(survey.replicationTls());
-found.keySet().stream().filter(key -> !declared.containsKey(key) && !key.equals(NamedSetting.MEMBER_NAME.key())).forEach(key -> notes.add("the inventory lacks %s, so that setting of the hosts does not carry over".formatted(key)));
-host.invalidVariables().forEach(key -> notes.add("%s cannot have the value that Patroni has on %s, so it does not carry over".formatted(key, host.address()))); }
-var created = spec.settings().inside().privileges().stream().map(privilege -> privilege.grantee().value()).filter(role -> survey.role(role).isEmpty()).distinct().toList();
-noteIf(!created.isEmpty(), "the roles %s are created for pg_default_privileges; declare that as [] to do without".formatted(created)); }
+    /** What the hosts have and the inventory lacks. */
+    private void ofVariables() {
+        for (var host : survey.hosts()) {
+            var declared = spec.instance(host.instance())
+                    .orElseThrow()
+                    .settingsIn(spec.settings())
+                    .named()
+                    .orElseGet(TreeMap::new);
+            var found = host.variables();
+            found.putAll(survey.replicationTls());
+            found.keySet().stream()
+                    .filter(key -> !declared.containsKey(key) && !key.equals(NamedSetting.MEMBER_NAME.key()))
+                    .forEach(key -> notes.add(
+                            "the inventory lacks %s, so that setting of the hosts does not carry over".formatted(key)));
+            host.invalidVariables()
+                    .forEach(key ->
+                            notes.add("%s cannot have the value that Patroni has on %s, so it does not carry over"
+                                    .formatted(key, host.address())));
+        }
+        var created = spec.settings().inside().privileges().stream()
+                .map(privilege -> privilege.grantee().value())
+                .filter(role -> survey.role(role).isEmpty())
+                .distinct()
+                .toList();
+        noteIf(
+                !created.isEmpty(),
+                "the roles %s are created for pg_default_privileges; declare that as [] to do without"
+                        .formatted(created));
+    }
 
-private void ofPooler() {
-var hasPooler = survey.primary().poolMode().isPresent();
-noteIf(hasPooler && !spec.settings().databases().isEmpty(), "the hosts' PgBouncer keeps running; pg_databases lists the databases for Matriarch's, and one that is dropped by hand is created again");
-noteIf(hasPooler && survey.monitoringRole().filter(HostSurvey.Role::hasPassword).isPresent(), "declare pg_monitor_password before you turn on Matriarch's PgBouncer, which looks users up as dbuser_monitor"); }
+    private void ofPooler() {
+        var hasPooler = survey.primary().poolMode().isPresent();
+        noteIf(
+                hasPooler && !spec.settings().databases().isEmpty(),
+                "the hosts' PgBouncer keeps running; pg_databases lists the databases for Matriarch's, and one that is dropped by hand is created again");
+        noteIf(
+                hasPooler
+                        && survey.monitoringRole()
+                                .filter(HostSurvey.Role::hasPassword)
+                                .isPresent(),
+                "declare pg_monitor_password before you turn on Matriarch's PgBouncer, which looks users up as dbuser_monitor");
+    }
 
     private void ofReplication() {
         var primary = survey.primary();
         var role = spec.settings().inside().replicationRole().value();
-        notes.add(survey.isStandbyCluster() ? "the role %s needs pg_monitor and the functions for pg_rewind; grant them on the upstream".formatted(role) : survey.keepsPassword(role) ? "the role %s keeps its password, stored as SCRAM, and gets pg_monitor and the functions that pg_rewind needs"
+        notes.add(
+                survey.isStandbyCluster()
+                        ? "the role %s needs pg_monitor and the functions for pg_rewind; grant them on the upstream"
                                 .formatted(role)
-                        : "the replication role %s is created if it is missing, and gets a password".formatted(role));
+                        : survey.keepsPassword(role)
+                                ? "the role %s keeps its password, stored as SCRAM, and gets pg_monitor and the functions that pg_rewind needs"
+                                        .formatted(role)
+                                : "the replication role %s is created if it is missing, and gets a password"
+                                        .formatted(role));
         noteIf(survey.monitoringRole().isEmpty(), "the monitoring role dbuser_monitor is created");
-        noteIf(survey.isSynchronous(), "synchronous_standby_names becomes a quorum of %s; it is '%s' now".formatted(spec.settings().declared(NamedSetting.SYNC_NODE_COUNT).orElse("half the standbys, rounded up"), primary.setting("synchronous_standby_names")));
+        noteIf(
+                survey.isSynchronous(),
+                "synchronous_standby_names becomes a quorum of %s; it is '%s' now"
+                        .formatted(
+                                spec.settings()
+                                        .declared(NamedSetting.SYNC_NODE_COUNT)
+                                        .orElse("half the standbys, rounded up"),
+                                primary.setting("synchronous_standby_names")));
         noteIf(
                 survey.isSynchronous()
                         && !List.of("on", "remote_apply")
                                 .contains(primary.server().configured().getOrDefault("synchronous_commit", "on")),
                 "synchronous_commit becomes on, which pg_rpo 0 requires");
-        noteIf(primary.setting("ssl").equals("on") && spec.settings().declared(NamedSetting.REPLICATION_SSLMODE).isEmpty(),
+        noteIf(
+                primary.setting("ssl").equals("on")
+                        && spec.settings()
+                                .declared(NamedSetting.REPLICATION_SSLMODE)
+                                .isEmpty(),
                 "replication uses TLS without verification (sslmode=prefer); pg_tls: true verifies it after the adoption");
         noteIf(
                 primary.setting("wal_log_hints").equals("off")

@@ -1,7 +1,5 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.spec.SslMode;
-import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -9,6 +7,8 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.secret.SystemPasswords;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,17 +75,38 @@ final class AdoptionObstacles {
                 settings.around().virtualAddress().isPresent(),
                 "pg_vip_enabled would move an address that may be in use" + LATER);
         refuseIf(settings.inside().origin().isPresent(), "pg_pitr is for new clusters only");
-refuseIf(settings.inside().upstream().isPresent() != survey.isStandbyCluster(), "the primary must have pg_upstream exactly if this is a standby cluster");
-settings.inside().upstream().filter(_ -> survey.isStandbyCluster()).ifPresent(upstream -> checkUpstream(upstream, settings)); }
+        refuseIf(
+                settings.inside().upstream().isPresent() != survey.isStandbyCluster(),
+                "the primary must have pg_upstream exactly if this is a standby cluster");
+        settings.inside()
+                .upstream()
+                .filter(_ -> survey.isStandbyCluster())
+                .ifPresent(upstream -> checkUpstream(upstream, settings));
+    }
 
-private void checkUpstream(UpstreamSpec upstream, ClusterSettings settings) {
-var leader = survey.primary();
-var host = leader.server().upstream().orElseThrow();
-refuseIf((!isName(host) && !host.equals(upstream.address().value())) || !leader.server().upstreamPort().equals(Optional.of(upstream.port())), "pg_upstream is %s, but the leader streams from %s:%d%s".formatted(upstream, host, leader.server().upstreamPort().orElse(0), LATER));
-refuseIf(!settings.declared(NamedSetting.UPSTREAM_SLOT).orElse("").equals(leader.setting("primary_slot_name")), "pg_upstream_slot must be '%s', the slot by which the leader streams".formatted(leader.setting("primary_slot_name")));
-refuseIf(!leader.server().user().equals(Optional.of(settings.inside().replicationRole().value())), "a standby cluster cannot create a role: it must stream as pg_replication_username, which must not be a superuser"); }
+    private void checkUpstream(UpstreamSpec upstream, ClusterSettings settings) {
+        var leader = survey.primary();
+        var host = leader.server().upstream().orElseThrow();
+        refuseIf(
+                (!isName(host) && !host.equals(upstream.address().value()))
+                        || !leader.server().upstreamPort().equals(Optional.of(upstream.port())),
+                "pg_upstream is %s, but the leader streams from %s:%d%s"
+                        .formatted(
+                                upstream, host, leader.server().upstreamPort().orElse(0), LATER));
+        refuseIf(
+                !settings.declared(NamedSetting.UPSTREAM_SLOT).orElse("").equals(leader.setting("primary_slot_name")),
+                "pg_upstream_slot must be '%s', the slot by which the leader streams"
+                        .formatted(leader.setting("primary_slot_name")));
+        refuseIf(
+                !leader.server()
+                        .user()
+                        .equals(Optional.of(settings.inside().replicationRole().value())),
+                "a standby cluster cannot create a role: it must stream as pg_replication_username, which must not be a superuser");
+    }
 
-private static boolean isName(String host) { return !host.matches("[0-9.]+|.*:.*"); }
+    private static boolean isName(String host) {
+        return !host.matches("[0-9.]+|.*:.*");
+    }
 
     private void checkReplicationRole(Optional<Secret> declared) {
         var name = spec.settings().inside().replicationRole().value();
@@ -148,13 +169,21 @@ private static boolean isName(String host) { return !host.matches("[0-9.]+|.*:.*
                 host.equals(survey.primary()) && !instance.role().mayLead(),
                 "it is the primary, but its pg_role is never promoted");
         refuseIf(
-                server.standby() && host.isDelayed() != instance.delay().or(() -> settings.inside().upstream().flatMap(UpstreamSpec::delay).filter(_ -> host.equals(survey.primary()) || host.isDelayed())).isPresent(),
+                server.standby()
+                        && host.isDelayed()
+                                != instance.delay()
+                                        .or(() -> settings.inside()
+                                                .upstream()
+                                                .flatMap(UpstreamSpec::delay)
+                                                .filter(_ -> host.equals(survey.primary()) || host.isDelayed()))
+                                        .isPresent(),
                 "recovery_min_apply_delay is %s; pg_role must be delayed exactly if there is a delay"
                         .formatted(host.setting("recovery_min_apply_delay")));
         CHANGED_BY_RELOAD.forEach(name -> refuseIf(
                 server.commandLine().contains(name),
                 name + " is on PostgreSQL's command line, where no reload can change it"));
-        checkRoom(host); checkReplication(host, settings);
+        checkRoom(host);
+        checkReplication(host, settings);
         refuseIf(
                 server.standby()
                         && settings.value(NamedSetting.SLOT_SYNC).orElseThrow()
@@ -163,7 +192,9 @@ private static boolean isName(String host) { return !host.matches("[0-9.]+|.*:.*
                         .formatted(survey.uncopiedLogicalSlots(), LATER));
         settings.parameters()
                 .forEach((name, value) -> refuseIf(
-                        Stream.of(survey.afterAdoption(name, host.setting(name)), server.configured().get(name))
+                        Stream.of(
+                                        survey.afterAdoption(name, host.setting(name)),
+                                        server.configured().get(name))
                                 .noneMatch(value::equalsIgnoreCase),
                         "pg_parameters.%s is '%s', but the server has '%s'%s"
                                 .formatted(name, value, host.setting(name), LATER)));
@@ -175,14 +206,30 @@ private static boolean isName(String host) { return !host.matches("[0-9.]+|.*:.*
     }
 
     private void checkReplication(HostSurvey host, ClusterSettings settings) {
-var awaited = host.setting(ClusterSurvey.AWAITED_SLOTS);
-var renamed = survey.afterAdoption(ClusterSurvey.AWAITED_SLOTS, awaited);
-refuseIf(!renamed.equals(awaited) && !(renamed.equals(settings.parameters().get(ClusterSurvey.AWAITED_SLOTS)) && awaited.equals(host.server().configured().get(ClusterSurvey.AWAITED_SLOTS))), "synchronized_standby_slots names slots that the adoption replaces; declare it as '%s' in pg_parameters, and do not set it by ALTER SYSTEM".formatted(renamed));
-var mode = host.equals(survey.primary()) ? NamedSetting.UPSTREAM_SSLMODE : NamedSetting.REPLICATION_SSLMODE;
-refuseIf(settings.value(mode).equals(Optional.of(SslMode.VERIFY_FULL)) && host.server().upstream().filter(AdoptionObstacles::isName).isPresent(), "it verifies its upstream by host name, and Matriarch connects by address; set %s: verify-ca".formatted(mode.key()));
-refuseIf(settings.declared(NamedSetting.REPLICATION_SSLMODE).isPresent() && !host.setting("ssl").equals("on"), "pg_replication_sslmode requires ssl = on"); }
+        var awaited = host.setting(ClusterSurvey.AWAITED_SLOTS);
+        var renamed = survey.afterAdoption(ClusterSurvey.AWAITED_SLOTS, awaited);
+        refuseIf(
+                !renamed.equals(awaited)
+                        && !(renamed.equals(settings.parameters().get(ClusterSurvey.AWAITED_SLOTS))
+                                && awaited.equals(host.server().configured().get(ClusterSurvey.AWAITED_SLOTS))),
+                "synchronized_standby_slots names slots that the adoption replaces; declare it as '%s' in pg_parameters, and do not set it by ALTER SYSTEM"
+                        .formatted(renamed));
+        var mode = host.equals(survey.primary()) ? NamedSetting.UPSTREAM_SSLMODE : NamedSetting.REPLICATION_SSLMODE;
+        refuseIf(
+                settings.value(mode).equals(Optional.of(SslMode.VERIFY_FULL))
+                        && host.server()
+                                .upstream()
+                                .filter(AdoptionObstacles::isName)
+                                .isPresent(),
+                "it verifies its upstream by host name, and Matriarch connects by address; set %s: verify-ca"
+                        .formatted(mode.key()));
+        refuseIf(
+                settings.declared(NamedSetting.REPLICATION_SSLMODE).isPresent()
+                        && !host.setting("ssl").equals("on"),
+                "pg_replication_sslmode requires ssl = on");
+    }
 
-/** The new slots exist beside the old ones for a while, and a promotion takes one more. */
+    /** The new slots exist beside the old ones for a while, and a promotion takes one more. */
     private void checkRoom(HostSurvey host) {
         var present = Stream.of(host, survey.primary())
                 .flatMap(one -> one.server().slots().stream().map(HostSurvey.Slot::name));
@@ -199,7 +246,8 @@ refuseIf(settings.declared(NamedSetting.REPLICATION_SSLMODE).isPresent() && !hos
                 "patroni_port is %d, but Patroni listens on %d"
                         .formatted(spec.settings().restPort(), patroni.restPort()));
         refuseIf(
-                patroni.https() != settings.servesHttps(), "health checks would fail: patroni_certfile and patroni_keyfile must be Patroni's restapi.certfile and restapi.keyfile");
+                patroni.https() != settings.servesHttps(),
+                "health checks would fail: patroni_certfile and patroni_keyfile must be Patroni's restapi.certfile and restapi.keyfile");
         refuseIf(
                 host.setting("stats_temp_directory").endsWith(".pg_stat_tmp"),
                 "systemd deletes stats_temp_directory when Patroni stops; reset that parameter first");

@@ -1,8 +1,5 @@
 package io.matriarch.handover;
 
-import java.util.ArrayList;
-import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
@@ -10,13 +7,15 @@ import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderKeys;
 import io.matriarch.lease.LeaderSnapshot;
 import io.matriarch.lease.LeaseStep;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** A cluster's keys in etcd, as far as a handover is concerned with them. Calls block, and throw {@link HandoverFailure}. */
 record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
@@ -28,21 +27,31 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
     }
 
     /** The value of the leader key in an external etcd, read with credentials that are not stored yet. */
-static Optional<String> leader(EtcdCaller.Source source, ClusterSpec spec, EtcdAccess access) { return source.trying(spec.settings().etcdEndpoints(), access, etcd -> new ClusterKeys(etcd, LeaderKeys.of(spec.settings().namespace(), spec.name())).leader()); }
+    static Optional<String> leader(EtcdCaller.Source source, ClusterSpec spec, EtcdAccess access) {
+        return source.trying(
+                spec.settings().etcdEndpoints(),
+                access,
+                etcd -> new ClusterKeys(etcd, LeaderKeys.of(spec.settings().namespace(), spec.name())).leader());
+    }
 
-Optional<String> leader() {
+    Optional<String> leader() {
         return transact(List.of(new Operation.Read(keys.leader())))
                 .read()
                 .getFirst()
                 .map(LeaderSnapshot.Stored::value);
     }
 
-/** Those that Patroni would take for its own. The epoch stays, for it must never go back. */
-void delete(boolean leader, boolean members) {
-var prefixes = new ArrayList<>(List.of(keys.standbys(), keys.ahead()));
-if (leader) { prefixes.add(keys.leader()); }
-if (members) { prefixes.add(keys.prefix() + "members/"); }
-transact(prefixes.stream().<Operation>map(Operation.DeletePrefix::new).toList()); }
+    /** Those that Patroni would take for its own. The epoch stays, for it must never go back. */
+    void delete(boolean leader, boolean members) {
+        var prefixes = new ArrayList<>(List.of(keys.standbys(), keys.ahead()));
+        if (leader) {
+            prefixes.add(keys.leader());
+        }
+        if (members) {
+            prefixes.add(keys.prefix() + "members/");
+        }
+        transact(prefixes.stream().<Operation>map(Operation.DeletePrefix::new).toList());
+    }
 
     private EtcdTransaction.Answer transact(List<Operation> operations) {
         var done = new CompletableFuture<EtcdReply<EtcdTransaction.Answer>>();

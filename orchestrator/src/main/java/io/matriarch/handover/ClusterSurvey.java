@@ -1,9 +1,5 @@
 package io.matriarch.handover;
 
-import java.util.Map;
-import io.matriarch.protocol.spec.NamedSetting;
-import java.util.regex.Pattern;
-import io.matriarch.protocol.spec.SslMode;
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.protocol.agent.Secret;
@@ -11,11 +7,15 @@ import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
 import io.matriarch.secret.SystemPasswords;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,9 +27,9 @@ record ClusterSurvey(List<HostSurvey> hosts) {
 
     static final String AWAITED_SLOTS = "synchronized_standby_slots";
 
-ClusterSurvey { hosts = List.copyOf(hosts); var primaries = leaders(hosts).stream()
-                .map(HostSurvey::address)
-                .toList();
+    ClusterSurvey {
+        hosts = List.copyOf(hosts);
+        var primaries = leaders(hosts).stream().map(HostSurvey::address).toList();
         if (primaries.size() != 1) {
             throw new HandoverFailure(List.of(
                     primaries.isEmpty()
@@ -38,19 +38,36 @@ ClusterSurvey { hosts = List.copyOf(hosts); var primaries = leaders(hosts).strea
         }
     }
 
-/** Patroni says which member leads a standby cluster, whose members may stream from host names. */
-private static List<HostSurvey> leaders(List<HostSurvey> hosts) {
-var primaries = hosts.stream().filter(host -> !host.server().standby()).toList();
-var addresses = hosts.stream().map(host -> host.address().value()).toList();
-var outside = hosts.stream().filter(host -> host.server().upstream().filter(upstream -> host.patroni().map(patroni -> List.of(patroni.dynamic().at("/standby_cluster/host").asText().split("\\s*,\\s*", -1)).contains(upstream)).orElse(!addresses.contains(upstream))).isPresent()).toList();
-return primaries.isEmpty() && outside.size() == 1 ? outside : primaries; }
+    /** Patroni says which member leads a standby cluster, whose members may stream from host names. */
+    private static List<HostSurvey> leaders(List<HostSurvey> hosts) {
+        var primaries = hosts.stream().filter(host -> !host.server().standby()).toList();
+        var addresses = hosts.stream().map(host -> host.address().value()).toList();
+        var outside = hosts.stream()
+                .filter(host -> host.server()
+                        .upstream()
+                        .filter(upstream -> host.patroni()
+                                .map(patroni -> List.of(patroni.dynamic()
+                                                .at("/standby_cluster/host")
+                                                .asText()
+                                                .split("\\s*,\\s*", -1))
+                                        .contains(upstream))
+                                .orElse(!addresses.contains(upstream)))
+                        .isPresent())
+                .toList();
+        return primaries.isEmpty() && outside.size() == 1 ? outside : primaries;
+    }
 
-/** Or the leader of a standby cluster. */
-HostSurvey primary() { return leaders(hosts).getFirst(); }
+    /** Or the leader of a standby cluster. */
+    HostSurvey primary() {
+        return leaders(hosts).getFirst();
+    }
 
-boolean isStandbyCluster() { return primary().server().standby(); }
+    boolean isStandbyCluster() {
+        return primary().server().standby();
+    }
 
-    List<HostSurvey> standbys() { return hosts.stream().filter(host -> !host.equals(primary())).toList();
+    List<HostSurvey> standbys() {
+        return hosts.stream().filter(host -> !host.equals(primary())).toList();
     }
 
     /** The primary's. */
@@ -59,7 +76,9 @@ boolean isStandbyCluster() { return primary().server().standby(); }
     }
 
     boolean isSynchronous() {
-        return (!isStandbyCluster() && !primary().setting("synchronous_standby_names").isBlank()) || patroni().filter(patroni -> patroni.isOn("synchronous_mode")).isPresent();
+        return (!isStandbyCluster()
+                        && !primary().setting("synchronous_standby_names").isBlank())
+                || patroni().filter(patroni -> patroni.isOn("synchronous_mode")).isPresent();
     }
 
     /** The slots that members stream by today, except those that have Matriarch's names already. */
@@ -74,26 +93,47 @@ boolean isStandbyCluster() { return primary().server().standby(); }
     }
 
     /** A parameter's value as it has to be afterwards: logical replication would wait for ever for a slot that is dropped. */
-String afterAdoption(String parameter, String value) {
-if (!parameter.equals(AWAITED_SLOTS)) { return value; }
-var names = new TreeMap<String, String>();
-standbys().forEach(host -> names.put(host.setting("primary_slot_name"), host.instance().slotName()));
-hosts.forEach(host -> host.patroni().ifPresent(patroni -> names.put(patroni.slot(), host.instance().slotName())));
-return renamed(value, names); }
+    String afterAdoption(String parameter, String value) {
+        if (!parameter.equals(AWAITED_SLOTS)) {
+            return value;
+        }
+        var names = new TreeMap<String, String>();
+        standbys()
+                .forEach(host -> names.put(
+                        host.setting("primary_slot_name"), host.instance().slotName()));
+        hosts.forEach(host -> host.patroni()
+                .ifPresent(patroni -> names.put(patroni.slot(), host.instance().slotName())));
+        return renamed(value, names);
+    }
 
-static String renamed(String slots, Map<String, String> names) { return Pattern.compile("\\w+").matcher(slots).replaceAll(slot -> names.getOrDefault(slot.group(), slot.group())); }
+    static String renamed(String slots, Map<String, String> names) {
+        return Pattern.compile("\\w+")
+                .matcher(slots)
+                .replaceAll(slot -> names.getOrDefault(slot.group(), slot.group()));
+    }
 
-/** How members connect to each other, where that or pg_hba.conf demands TLS. */
-SortedMap<String, String> replicationTls() {
-var mode = NamedSetting.REPLICATION_SSLMODE.key();
-var root = NamedSetting.REPLICATION_SSLROOTCERT.key();
-var variables = primary().variables();
-variables.keySet().retainAll(List.of(mode, root));
-standbys().stream().findFirst().filter(_ -> patroni().isEmpty()).ifPresent(host -> variables.putAll(host.tlsVariables(mode, root)));
-if (hosts.stream().allMatch(host -> host.setting("ssl").equals("on")) && primary().server().hba().lines().anyMatch(line -> line.matches("\\s*hostssl\\s+\\S*replication.*"))) { variables.putIfAbsent(mode, SslMode.REQUIRE.word()); }
-return variables; }
+    /** How members connect to each other, where that or pg_hba.conf demands TLS. */
+    SortedMap<String, String> replicationTls() {
+        var mode = NamedSetting.REPLICATION_SSLMODE.key();
+        var root = NamedSetting.REPLICATION_SSLROOTCERT.key();
+        var variables = primary().variables();
+        variables.keySet().retainAll(List.of(mode, root));
+        standbys().stream()
+                .findFirst()
+                .filter(_ -> patroni().isEmpty())
+                .ifPresent(host -> variables.putAll(host.tlsVariables(mode, root)));
+        if (hosts.stream().allMatch(host -> host.setting("ssl").equals("on"))
+                && primary()
+                        .server()
+                        .hba()
+                        .lines()
+                        .anyMatch(line -> line.matches("\\s*hostssl\\s+\\S*replication.*"))) {
+            variables.putIfAbsent(mode, SslMode.REQUIRE.word());
+        }
+        return variables;
+    }
 
-/** Logical slots that a standby has no copy of. It can load one only by a restart. */
+    /** Logical slots that a standby has no copy of. It can load one only by a restart. */
     List<String> uncopiedLogicalSlots() {
         return primary().server().slots().stream()
                 .filter(HostSurvey.Slot::logical)

@@ -18,6 +18,6 @@ public interface HandoverHosts {
     /** Copies the agent to the host, and does not start it. */
     void installAgent(NodeProfile host);
 
-/** Writes there the programs that answer health checks between an agent and Patroni. */
-default void storeStandIn(NodeProfile host) {}
+    /** Writes there the programs that answer health checks between an agent and Patroni. */
+    default void storeStandIn(NodeProfile host) {}
 }

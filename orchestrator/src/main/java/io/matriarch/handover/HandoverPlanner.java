@@ -57,6 +57,6 @@ public interface HandoverPlanner {
     /** Returns what an operator should know of the release. */
     List<String> release(ClusterState state, boolean toPatroni);
 
-/** Fails unless the external etcd of {@code spec} lets {@code access} read its leader key. */
-default void checkEtcd(ClusterSpec spec, EtcdAccess access) {}
+    /** Fails unless the external etcd of {@code spec} lets {@code access} read its leader key. */
+    default void checkEtcd(ClusterSpec spec, EtcdAccess access) {}
 }

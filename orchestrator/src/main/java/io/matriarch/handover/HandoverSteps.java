@@ -1,9 +1,5 @@
 package io.matriarch.handover;
 
-import java.util.stream.Collectors;
-import io.matriarch.protocol.spec.NamedSetting;
-import java.util.Optional;
-import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.cluster.Assignments;
 import io.matriarch.cluster.HandoverProgress.Outcome;
 import io.matriarch.cluster.HandoverWork;
@@ -23,12 +19,15 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.secret.SystemPasswords;
 import io.matriarch.secret.internal.SecretRevisions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** What each step of a handover does on the hosts. A step depends only on the state and the hosts, so any orchestrator can repeat it. */
 public final class HandoverSteps implements HandoverWork {
@@ -45,7 +45,14 @@ public final class HandoverSteps implements HandoverWork {
      *
      * @param userSlots the primary's slots that are not a member's
      */
-    record Changes(String system, SortedMap<String, String> parameters, List<String> userSlots, boolean synchronous, boolean strict, Optional<Integer> nodeCount, Optional<UpstreamSpec> upstream) {}
+    record Changes(
+            String system,
+            SortedMap<String, String> parameters,
+            List<String> userSlots,
+            boolean synchronous,
+            boolean strict,
+            Optional<Integer> nodeCount,
+            Optional<UpstreamSpec> upstream) {}
 
     private final Hosts hosts;
     private final EtcdCaller.Source etcd;
@@ -130,8 +137,13 @@ public final class HandoverSteps implements HandoverWork {
             case RESTORE_PATRONI -> restorePatroni(state);
             case START_PATRONI ->
                 primaryFirst(state)
-                        .forEach(host ->
-                                hosts.remote().run(host, hasPrimary(state) ? "start-patroni" : "start-patroni-without-primary", state.isStandby() && state.isLedBy(host.instance()) ? List.of("leader") : List.of()));
+                        .forEach(host -> hosts.remote()
+                                .run(
+                                        host,
+                                        hasPrimary(state) ? "start-patroni" : "start-patroni-without-primary",
+                                        state.isStandby() && state.isLedBy(host.instance())
+                                                ? List.of("leader")
+                                                : List.of()));
             case RESUME_PATRONI -> resumePatroni(state);
             case START_STANDBY_AGENTS, START_PRIMARY_AGENT, MOVE_STANDBY, MANAGE_PRIMARY, SUSPEND ->
                 throw new IllegalStateException(handover.step() + " is the agents' work");
@@ -205,7 +217,8 @@ public final class HandoverSteps implements HandoverWork {
         // An earlier release marks no attempt as final, but deletes the leader key.
         var mayGoBack = handover.followsSuspension()
                 && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
-        var standbysKeepKeys = !hosts.map(standbys(state), host -> stopAgent(host, handover.kind())).contains(false);
+        var standbysKeepKeys = !hosts.map(standbys(state), host -> stopAgent(host, handover.kind()))
+                .contains(false);
         if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
@@ -213,8 +226,9 @@ public final class HandoverSteps implements HandoverWork {
         // Tells another orchestrator that repeats this step that the primary may have no agent.
         hosts.each(standbys(state), host -> hosts.run(host, "make-release-final"));
         var primaryKeepsKeys = stopAgent(first(state), handover.kind());
-ClusterKeys.of(etcd, state.name(), state.settings()).delete(!primaryKeepsKeys || !hasPrimary(state), !primaryKeepsKeys || !standbysKeepKeys);
-leaveServers(state, handover.kind());
+        ClusterKeys.of(etcd, state.name(), state.settings())
+                .delete(!primaryKeepsKeys || !hasPrimary(state), !primaryKeepsKeys || !standbysKeepKeys);
+        leaveServers(state, handover.kind());
         return new Outcome.Done();
     }
 
@@ -224,13 +238,17 @@ leaveServers(state, handover.kind());
     }
 
     /** Returns whether Patroni or its stand-in has the member's keys in etcd now. */
-private boolean stopAgent(NodeProfile host, HandoverKind kind) {
-if (kind != HandoverKind.TO_PATRONI) { hosts.run(host, "stop-agent"); return false; }
-hosts.remote().storeStandIn(host);
-return hosts.remote().run(host, "stop-agent", List.of("stand-in")).contains("keys kept"); }
+    private boolean stopAgent(NodeProfile host, HandoverKind kind) {
+        if (kind != HandoverKind.TO_PATRONI) {
+            hosts.run(host, "stop-agent");
+            return false;
+        }
+        hosts.remote().storeStandIn(host);
+        return hosts.remote().run(host, "stop-agent", List.of("stand-in")).contains("keys kept");
+    }
 
-private void leaveServers(ClusterState state, HandoverKind kind) {
-// Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.
+    private void leaveServers(ClusterState state, HandoverKind kind) {
+        // Nothing is going to advance the standbys' copies of these, so they would retain WAL for ever.
         var copies = new ArrayList<>(userSlots(state));
         if (kind == HandoverKind.TO_PATRONI) {
             copies.removeIf(saved(first(state)).dynamic().path("slots")::has);
@@ -246,9 +264,23 @@ private void leaveServers(ClusterState state, HandoverKind kind) {
         var userSlots = new ArrayList<>(userSlots(state));
         userSlots.removeAll(patroniSlots(members(state)));
         var settings = state.settings();
-var parameters = new TreeMap<>(settings.parameters());
-parameters.computeIfPresent(ClusterSurvey.AWAITED_SLOTS, (_, slots) -> ClusterSurvey.renamed(slots, members(state).stream().collect(Collectors.toMap(host -> host.instance().slotName(), host -> saved(host).slot()))));
-var changes = new Changes(state.system().orElseThrow().value(), parameters, userSlots, state.isQuorum(), settings.value(NamedSetting.SYNC_STRICT).orElseThrow(), settings.value(NamedSetting.SYNC_NODE_COUNT), state.upstream());
+        var parameters = new TreeMap<>(settings.parameters());
+        parameters.computeIfPresent(
+                ClusterSurvey.AWAITED_SLOTS,
+                (_, slots) -> ClusterSurvey.renamed(
+                        slots,
+                        members(state).stream()
+                                .collect(Collectors.toMap(
+                                        host -> host.instance().slotName(),
+                                        host -> saved(host).slot()))));
+        var changes = new Changes(
+                state.system().orElseThrow().value(),
+                parameters,
+                userSlots,
+                state.isQuorum(),
+                settings.value(NamedSetting.SYNC_STRICT).orElseThrow(),
+                settings.value(NamedSetting.SYNC_NODE_COUNT),
+                state.upstream());
         hosts.remote().store(primary, "release.json", ProtocolJson.write(changes));
         var arguments =
                 new ArrayList<>(List.of(Boolean.toString(state.rotation().isPresent() && !state.isStandby())));

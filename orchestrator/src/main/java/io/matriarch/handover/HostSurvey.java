@@ -1,17 +1,17 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.agent.EtcdAccess;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.SslMode;
-import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.json.ProtocolJson;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,7 +28,8 @@ record HostSurvey(
         Server server,
         Optional<Patroni> patroni,
         List<String> problems,
-        List<String> passwordFile, Optional<String> poolMode) {
+        List<String> passwordFile,
+        Optional<String> poolMode) {
 
     private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
 
@@ -55,12 +56,14 @@ record HostSurvey(
             List<Slot> slots,
             List<Role> roles,
             Optional<String> upstream,
-            Optional<String> user, Optional<Integer> upstreamPort, Optional<SortedMap<String, Integer>> databases) {}
+            Optional<String> user,
+            Optional<Integer> upstreamPort,
+            Optional<SortedMap<String, Integer>> databases) {}
 
     record Slot(String name, boolean logical) {}
 
-/** @param variables what a member's own configuration means in an inventory */
-record Carried(SortedMap<String, String> variables, Optional<Secret> restPassword, Optional<EtcdAccess> etcd) {}
+    /** @param variables what a member's own configuration means in an inventory */
+    record Carried(SortedMap<String, String> variables, Optional<Secret> restPassword, Optional<EtcdAccess> etcd) {}
 
     /** @param verifier of the monitoring role only */
     record Role(String name, boolean superuser, boolean hasPassword, Optional<Secret> verifier) {}
@@ -91,12 +94,19 @@ record Carried(SortedMap<String, String> variables, Optional<Secret> restPasswor
             JsonNode tags,
             List<String> localKeys,
             JsonNode dynamic,
-            List<String> members, List<String> problems, Optional<Carried> carried, Optional<Boolean> closesPort) {
+            List<String> members,
+            List<String> problems,
+            Optional<Carried> carried,
+            Optional<Boolean> closesPort) {
 
-EtcdAccess etcd() { return carried.flatMap(Carried::etcd).orElse(EtcdAccess.OPEN); }
+        EtcdAccess etcd() {
+            return carried.flatMap(Carried::etcd).orElse(EtcdAccess.OPEN);
+        }
 
-/** {@code synchronous_node_count}. */
-int nodeCount() { return Math.max(1, dynamic.path("synchronous_node_count").asInt(1)); }
+        /** {@code synchronous_node_count}. */
+        int nodeCount() {
+            return Math.max(1, dynamic.path("synchronous_node_count").asInt(1));
+        }
 
         static Optional<Patroni> in(List<String> lines) {
             return values(lines, "patroni").findFirst().map(json -> ProtocolJson.read(json, Patroni.class));
@@ -116,7 +126,8 @@ int nodeCount() { return Math.max(1, dynamic.path("synchronous_node_count").asIn
                 ProtocolJson.read(values(lines, "postgres").findFirst().orElse("null"), Server.class),
                 Patroni.in(lines),
                 values(lines, "problem").toList(),
-                values(lines, "pgpass").toList(), values(lines, "pooler").findFirst());
+                values(lines, "pgpass").toList(),
+                values(lines, "pooler").findFirst());
     }
 
     static Stream<String> values(List<String> lines, String key) {
@@ -137,20 +148,31 @@ int nodeCount() { return Math.max(1, dynamic.path("synchronous_node_count").asIn
     }
 
     /** The inventory's keys for what this host has, as far as their values are valid. */
-SortedMap<String, String> variables() {
-var variables = new TreeMap<>(found());
-variables.keySet().removeAll(invalidVariables());
-return variables; }
+    SortedMap<String, String> variables() {
+        var variables = new TreeMap<>(found());
+        variables.keySet().removeAll(invalidVariables());
+        return variables;
+    }
 
-List<String> invalidVariables() { return NamedSetting.all().stream().filter(setting -> Optional.ofNullable(found().get(setting.key())).filter(text -> setting.parser().apply(text).isEmpty() || text.contains("{{")).isPresent()).map(NamedSetting::key).toList(); }
+    List<String> invalidVariables() {
+        return NamedSetting.all().stream()
+                .filter(setting -> Optional.ofNullable(found().get(setting.key()))
+                        .filter(text -> setting.parser().apply(text).isEmpty() || text.contains("{{"))
+                        .isPresent())
+                .map(NamedSetting::key)
+                .toList();
+    }
 
-private SortedMap<String, String> found() {
-var found = new TreeMap<String, String>();
-patroni.flatMap(Patroni::carried).ifPresent(carried -> found.putAll(carried.variables()));
-patroni.map(Patroni::name).filter(name -> !name.equals(instance.value())).ifPresent(name -> found.put(NamedSetting.MEMBER_NAME.key(), name));
-return found; }
+    private SortedMap<String, String> found() {
+        var found = new TreeMap<String, String>();
+        patroni.flatMap(Patroni::carried).ifPresent(carried -> found.putAll(carried.variables()));
+        patroni.map(Patroni::name)
+                .filter(name -> !name.equals(instance.value()))
+                .ifPresent(name -> found.put(NamedSetting.MEMBER_NAME.key(), name));
+        return found;
+    }
 
-boolean isDelayed() {
+    boolean isDelayed() {
         return server.standby() && !setting("recovery_min_apply_delay").equals("0");
     }
 
@@ -175,15 +197,20 @@ boolean isDelayed() {
     }
 
     /** The TLS of primary_conninfo under these keys; nothing unless it demands TLS. */
-SortedMap<String, String> tlsVariables(String modeKey, String rootKey) {
-var variables = new TreeMap<String, String>();
-connectionValue("sslmode").flatMap(SslMode::of).filter(SslMode::isEncrypted).ifPresent(mode -> {
-var root = connectionValue("sslrootcert").filter(file -> mode.verifies() && file.startsWith("/"));
-variables.put(modeKey, (root.isPresent() ? mode : SslMode.REQUIRE).word());
-root.ifPresent(file -> variables.put(rootKey, file)); });
-return variables; }
+    SortedMap<String, String> tlsVariables(String modeKey, String rootKey) {
+        var variables = new TreeMap<String, String>();
+        connectionValue("sslmode")
+                .flatMap(SslMode::of)
+                .filter(SslMode::isEncrypted)
+                .ifPresent(mode -> {
+                    var root = connectionValue("sslrootcert").filter(file -> mode.verifies() && file.startsWith("/"));
+                    variables.put(modeKey, (root.isPresent() ? mode : SslMode.REQUIRE).word());
+                    root.ifPresent(file -> variables.put(rootKey, file));
+                });
+        return variables;
+    }
 
-/** The password of {@code role} that Patroni or this standby logs in with. */
+    /** The password of {@code role} that Patroni or this standby logs in with. */
     Optional<Secret> replicationPassword(String role) {
         if (patroni.isPresent()) {
             return patroni.filter(own -> own.replicationUser().equals(role)).flatMap(Patroni::replicationPassword);

@@ -1,10 +1,7 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.internal.member.AdoptedNames;
-import io.matriarch.protocol.spec.ClusterSpec;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.protocol.spec.NamedSetting;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
@@ -14,8 +11,11 @@ import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.member.AdoptedNames;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.FixedParameters;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,16 +41,17 @@ final class SurveyedInventory {
 
     private static final List<String> FLAGS = List.of("nofailover", "noloadbalance", "nosync", "nostream", "clonefrom");
 
-/** Which etcd the inventory declares. */
-enum Etcd {
-/** None: the server's own is used. */
-OF_SERVER,
-/** Patroni's, with the server's credentials. */
-OF_PATRONI,
-/** Patroni's, with Patroni's credentials. */
-EXTERNAL }
+    /** Which etcd the inventory declares. */
+    enum Etcd {
+        /** None: the server's own is used. */
+        OF_SERVER,
+        /** Patroni's, with the server's credentials. */
+        OF_PATRONI,
+        /** Patroni's, with Patroni's credentials. */
+        EXTERNAL
+    }
 
-private final ClusterName name;
+    private final ClusterName name;
     private final ClusterSurvey survey;
     private final Etcd etcd;
 
@@ -60,21 +61,27 @@ private final ClusterName name;
         this.etcd = etcd;
     }
 
-    
-    static HandoverPlanner.Description describe(
-            ClusterSurvey found, Optional<ClusterName> wanted, Etcd etcd) {
-        var name = wanted.or(() -> found.patroni().map(patroni -> AdoptedNames.cluster(patroni.scope()).orElseThrow(() -> new HandoverFailure(List.of("Patroni's scope '%s' gives no cluster name; use --name".formatted(patroni.scope()))))))
+    static HandoverPlanner.Description describe(ClusterSurvey found, Optional<ClusterName> wanted, Etcd etcd) {
+        var name = wanted.or(() -> found.patroni()
+                        .map(patroni -> AdoptedNames.cluster(patroni.scope())
+                                .orElseThrow(() -> new HandoverFailure(
+                                        List.of("Patroni's scope '%s' gives no cluster name; use --name"
+                                                .formatted(patroni.scope()))))))
                 .orElseThrow(() -> new HandoverFailure(
                         List.of("Patroni does not run on the primary, so the cluster needs a name: use --name")));
         return new SurveyedInventory(name, numbered(name, found), etcd).describe();
     }
 
-
-
-private static ClusterSurvey numbered(ClusterName name, ClusterSurvey found) {
-var hosts = found.hosts().stream().sorted(Comparator.comparing(SurveyedInventory::memberName)).toList();
-var ids = AdoptedNames.instances(name, hosts.stream().map(SurveyedInventory::memberName).toList());
-return new ClusterSurvey(IntStream.range(0, hosts.size()).mapToObj(i -> hosts.get(i).as(ids.get(i))).toList()); }
+    private static ClusterSurvey numbered(ClusterName name, ClusterSurvey found) {
+        var hosts = found.hosts().stream()
+                .sorted(Comparator.comparing(SurveyedInventory::memberName))
+                .toList();
+        var ids = AdoptedNames.instances(
+                name, hosts.stream().map(SurveyedInventory::memberName).toList());
+        return new ClusterSurvey(IntStream.range(0, hosts.size())
+                .mapToObj(i -> hosts.get(i).as(ids.get(i)))
+                .toList());
+    }
 
     private static String memberName(HostSurvey host) {
         return host.patroni().map(Patroni::name).orElse("");
@@ -88,19 +95,22 @@ return new ClusterSurvey(IntStream.range(0, hosts.size()).mapToObj(i -> hosts.ge
             notes.add(
                     "pg_hba.conf differs between hosts, or has rules that an inventory cannot express; each host keeps its own rules");
         }
-        return describe(text, notes); }
+        return describe(text, notes);
+    }
 
-static ClusterSpec spec(ClusterName name, String text) { return switch (parse(text)) {
+    static ClusterSpec spec(ClusterName name, String text) {
+        return switch (parse(text)) {
             case InventoryReading.Accepted(var inventory) ->
                 inventory.cluster(name).orElseThrow().spec();
             case InventoryReading.Refused(var errors) ->
                 throw new HandoverFailure(
                         errors.stream().map(InventoryError::sentence).toList());
         };
-        }
+    }
 
-private HandoverPlanner.Description describe(String text, List<String> notes) { var spec = spec(name, text);
-notes.addAll(0, AdoptionNotes.of(spec, survey));
+    private HandoverPlanner.Description describe(String text, List<String> notes) {
+        var spec = spec(name, text);
+        notes.addAll(0, AdoptionNotes.of(spec, survey));
         AdoptionObstacles.of(spec, survey, new TreeMap<>())
                 .forEach(why -> notes.add("resolve before the adoption: " + why));
         var header = notes.stream()
@@ -119,14 +129,14 @@ notes.addAll(0, AdoptionNotes.of(spec, survey));
     private String text(boolean withRules) {
         var root = JsonNodeFactory.instance.objectNode();
         var groups = root.putObject("all").putObject("children");
-        survey.patroni()
-                .filter(_ -> etcd != Etcd.OF_SERVER)
-                .ifPresent(patroni -> addEtcd(groups, patroni));
+        survey.patroni().filter(_ -> etcd != Etcd.OF_SERVER).ifPresent(patroni -> addEtcd(groups, patroni));
         var group = groups.putObject(name.value());
         var hosts = group.putObject("hosts");
         survey.hosts().forEach(host -> addHost(hosts.putObject(host.address().value()), host));
         var variables = group.putObject("vars");
-        addVariables(variables); addReplication(variables); addPooler(variables);
+        addVariables(variables);
+        addReplication(variables);
+        addPooler(variables);
         addParameters(variables.putObject("pg_parameters"));
         if (withRules) {
             var rule = variables.putArray("pg_default_hba_rules").addObject().put("title", "adopted");
@@ -144,7 +154,8 @@ notes.addAll(0, AdoptionNotes.of(spec, survey));
         for (var host : patroni.dcsHosts()) {
             var match = ETCD_HOST.matcher(host);
             if (match.matches()) {
-                var member = hosts.putObject(match.group(1).replaceAll("[\\[\\]]", "")).put("etcd_seq", hosts.size());
+                var member = hosts.putObject(match.group(1).replaceAll("[\\[\\]]", ""))
+                        .put("etcd_seq", hosts.size());
                 Optional.ofNullable(match.group(2)).ifPresent(port -> member.put("etcd_port", Integer.parseInt(port)));
             }
         }
@@ -159,34 +170,71 @@ notes.addAll(0, AdoptionNotes.of(spec, survey));
         if (host.isDelayed()) {
             node.put("pg_delay", host.setting("recovery_min_apply_delay"));
         }
-        if (host.equals(survey.primary())) { host.server().upstream().ifPresent(upstream -> node.put("pg_upstream", upstream.contains(":") ? upstream : upstream + ":" + host.server().upstreamPort().orElseThrow())); }
-host.variables().forEach((key, value) -> { if (!isShared(key)) { put(node, key, value); } });
-addTags(node, host); }
+        if (host.equals(survey.primary())) {
+            host.server()
+                    .upstream()
+                    .ifPresent(upstream -> node.put(
+                            "pg_upstream",
+                            upstream.contains(":")
+                                    ? upstream
+                                    : upstream + ":"
+                                            + host.server().upstreamPort().orElseThrow()));
+        }
+        host.variables().forEach((key, value) -> {
+            if (!isShared(key)) {
+                put(node, key, value);
+            }
+        });
+        addTags(node, host);
+    }
 
-/** Whether the key stands with the cluster, and has the primary's value there. */
-private boolean isShared(String key) {
-return !key.equals(NamedSetting.MEMBER_NAME.key()) && (NamedSetting.all().stream().anyMatch(setting -> setting.key().equals(key) && setting.isClusterWide()) || survey.hosts().stream().map(host -> Optional.ofNullable(host.variables().get(key))).distinct().count() == 1); }
+    /** Whether the key stands with the cluster, and has the primary's value there. */
+    private boolean isShared(String key) {
+        return !key.equals(NamedSetting.MEMBER_NAME.key())
+                && (NamedSetting.all().stream()
+                                .anyMatch(setting -> setting.key().equals(key) && setting.isClusterWide())
+                        || survey.hosts().stream()
+                                        .map(host -> Optional.ofNullable(
+                                                host.variables().get(key)))
+                                        .distinct()
+                                        .count()
+                                == 1);
+    }
 
-private static void put(ObjectNode node, String key, String value) { node.set(key, key.equals(NamedSetting.REST_KEEPS_PASSWORD.key()) ? node.booleanNode(true) : node.textNode(value)); }
+    private static void put(ObjectNode node, String key, String value) {
+        node.set(
+                key,
+                key.equals(NamedSetting.REST_KEEPS_PASSWORD.key()) ? node.booleanNode(true) : node.textNode(value));
+    }
 
-private void addTags(ObjectNode node, HostSurvey host) {
-var tags = node.objectNode();
-host.patroni().ifPresent(patroni -> patroni.tags().properties().forEach(tag -> {
-var value = tag.getValue();
-// Beside a priority, false is not the default.
-var isDefault = FLAGS.contains(tag.getKey()) && value.asText().equals("false") && !patroni.tags().has(tag.getKey().substring(2) + "_priority");
-if (!value.isNull() && !isDefault) { tags.set(tag.getKey(), value.isValueNode() ? value : node.textNode(value.toString())); } }));
-var upstream = Optional.ofNullable(tags.remove("replicatefrom")).map(JsonNode::asText);
-survey.hosts().stream()
+    private void addTags(ObjectNode node, HostSurvey host) {
+        var tags = node.objectNode();
+        host.patroni()
+                .ifPresent(patroni -> patroni.tags().properties().forEach(tag -> {
+                    var value = tag.getValue();
+                    // Beside a priority, false is not the default.
+                    var isDefault = FLAGS.contains(tag.getKey())
+                            && value.asText().equals("false")
+                            && !patroni.tags().has(tag.getKey().substring(2) + "_priority");
+                    if (!value.isNull() && !isDefault) {
+                        tags.set(tag.getKey(), value.isValueNode() ? value : node.textNode(value.toString()));
+                    }
+                }));
+        var upstream = Optional.ofNullable(tags.remove("replicatefrom")).map(JsonNode::asText);
+        survey.hosts().stream()
                 .filter(other -> upstream.map(memberName(other)::equals)
-                        .orElseGet(() -> !other.equals(survey.primary()) && host.server()
+                        .orElseGet(() -> !other.equals(survey.primary())
+                                && host.server()
                                         .upstream()
                                         .equals(Optional.of(other.address().value()))))
                 .findFirst()
                 .ifPresent(other -> tags.put("replicatefrom", other.instance().value()));
-        if (!tags.isEmpty()) { node.set("patroni_tags", tags); } }
+        if (!tags.isEmpty()) {
+            node.set("patroni_tags", tags);
+        }
+    }
 
-private void addVariables(ObjectNode node) {
+    private void addVariables(ObjectNode node) {
         var primary = survey.primary();
         node.put("pg_cluster", name.value());
         node.put("pg_version", primary.majorVersion());
@@ -203,10 +251,18 @@ private void addVariables(ObjectNode node) {
         survey.patroni().ifPresent(patroni -> {
             node.put("pg_namespace", "/" + patroni.namespace().replaceAll("^/+|/+$", ""));
             node.put("patroni_port", patroni.restPort());
-if (etcd == Etcd.EXTERNAL) { node.put(NamedSetting.ETCD_EXTERNAL.key(), true); patroni.etcd().login().ifPresent(login -> node.put(NamedSetting.ETCD_USER.key(), login.user())); } });
-primary.variables().forEach((key, value) -> { if (isShared(key)) { put(node, key, value); } });
-// Otherwise the four roles dbrole_* are created.
-node.putArray("pg_default_privileges");
+            if (etcd == Etcd.EXTERNAL) {
+                node.put(NamedSetting.ETCD_EXTERNAL.key(), true);
+                patroni.etcd().login().ifPresent(login -> node.put(NamedSetting.ETCD_USER.key(), login.user()));
+            }
+        });
+        primary.variables().forEach((key, value) -> {
+            if (isShared(key)) {
+                put(node, key, value);
+            }
+        });
+        // Otherwise the four roles dbrole_* are created.
+        node.putArray("pg_default_privileges");
         if (!survey.uncopiedLogicalSlots().isEmpty()) {
             node.put("pg_slot_sync", false);
         }
@@ -223,24 +279,35 @@ node.putArray("pg_default_privileges");
     }
 
     private void addReplication(ObjectNode node) {
-survey.replicationTls().forEach(node::put);
-survey.patroni().filter(patroni -> patroni.isOn("synchronous_mode")).ifPresent(patroni -> {
-node.put(NamedSetting.SYNC_STRICT.key(), patroni.isOn("synchronous_mode_strict"));
-node.put(NamedSetting.SYNC_NODE_COUNT.key(), patroni.nodeCount()); });
-if (survey.isStandbyCluster()) {
-var leader = survey.primary();
-leader.tlsVariables(NamedSetting.UPSTREAM_SSLMODE.key(), NamedSetting.UPSTREAM_SSLROOTCERT.key()).forEach(node::put);
-Optional.of(leader.setting("primary_slot_name")).filter(slot -> !slot.isEmpty()).ifPresent(slot -> node.put(NamedSetting.UPSTREAM_SLOT.key(), slot)); } }
+        survey.replicationTls().forEach(node::put);
+        survey.patroni().filter(patroni -> patroni.isOn("synchronous_mode")).ifPresent(patroni -> {
+            node.put(NamedSetting.SYNC_STRICT.key(), patroni.isOn("synchronous_mode_strict"));
+            node.put(NamedSetting.SYNC_NODE_COUNT.key(), patroni.nodeCount());
+        });
+        if (survey.isStandbyCluster()) {
+            var leader = survey.primary();
+            leader.tlsVariables(NamedSetting.UPSTREAM_SSLMODE.key(), NamedSetting.UPSTREAM_SSLROOTCERT.key())
+                    .forEach(node::put);
+            Optional.of(leader.setting("primary_slot_name"))
+                    .filter(slot -> !slot.isEmpty())
+                    .ifPresent(slot -> node.put(NamedSetting.UPSTREAM_SLOT.key(), slot));
+        }
+    }
 
-/** What Matriarch's PgBouncer needs to serve the clients of the hosts' own, once it is turned on. */
-private void addPooler(ObjectNode node) {
-survey.primary().poolMode().ifPresent(mode -> {
-node.put("pgbouncer_poolmode", mode).put("pgbouncer_auth_query", true);
-var databases = node.putArray("pg_databases");
-survey.primary().server().databases().orElseGet(TreeMap::new).forEach((database, limit) -> {
-if (database.matches("[A-Za-z_][\\w-]*") && !database.equals("pgbouncer")) { databases.addObject().put("name", database).put("connlimit", limit); } }); }); }
+    /** What Matriarch's PgBouncer needs to serve the clients of the hosts' own, once it is turned on. */
+    private void addPooler(ObjectNode node) {
+        survey.primary().poolMode().ifPresent(mode -> {
+            node.put("pgbouncer_poolmode", mode).put("pgbouncer_auth_query", true);
+            var databases = node.putArray("pg_databases");
+            survey.primary().server().databases().orElseGet(TreeMap::new).forEach((database, limit) -> {
+                if (database.matches("[A-Za-z_][\\w-]*") && !database.equals("pgbouncer")) {
+                    databases.addObject().put("name", database).put("connlimit", limit);
+                }
+            });
+        });
+    }
 
-/** The one in use if it can stay as it is; otherwise Matriarch's own. */
+    /** The one in use if it can stay as it is; otherwise Matriarch's own. */
     private String replicationRole() {
         var inUse = survey.patroni()
                 .map(Patroni::replicationUser)

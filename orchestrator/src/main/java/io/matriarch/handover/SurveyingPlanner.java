@@ -1,28 +1,28 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.agent.EtcdAccess;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
-import io.matriarch.lease.LeaderKeys;
-import io.matriarch.protocol.spec.NamedSetting;
-import java.util.Optional;
-import io.matriarch.persistence.secret.SecretNames;
-import java.util.stream.Stream;
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdChoice;
+import io.matriarch.lease.LeaderKeys;
+import io.matriarch.persistence.secret.SecretNames;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Plans handovers from surveys of real hosts. */
 public final class SurveyingPlanner implements HandoverPlanner {
@@ -48,25 +48,46 @@ public final class SurveyingPlanner implements HandoverPlanner {
                 .toList();
         var survey = hosts.survey(Hosts.of(instances, onPort(servers.port())));
         var choice = survey.patroni().map(this::etcdFor).orElse(SurveyedInventory.Etcd.OF_SERVER);
-var description = SurveyedInventory.describe(survey, servers.name(), choice);
-if (choice == SurveyedInventory.Etcd.EXTERNAL && !etcdChoice.configured().isEmpty()) {
-try { checkEtcd(SurveyedInventory.spec(description.cluster(), description.inventory()), survey.patroni().orElseThrow().etcd()); }
-catch (HandoverFailure unreachable) {
-var other = SurveyedInventory.describe(survey, servers.name(), SurveyedInventory.Etcd.OF_SERVER);
-var note = "the inventory uses the server's etcd, because Patroni's " + unreachable.getMessage();
-return new Description(other.cluster(), other.inventory(), Stream.concat(other.notes().stream(), Stream.of(note)).toList()); } }
-return description; }
+        var description = SurveyedInventory.describe(survey, servers.name(), choice);
+        if (choice == SurveyedInventory.Etcd.EXTERNAL
+                && !etcdChoice.configured().isEmpty()) {
+            try {
+                checkEtcd(
+                        SurveyedInventory.spec(description.cluster(), description.inventory()),
+                        survey.patroni().orElseThrow().etcd());
+            } catch (HandoverFailure unreachable) {
+                var other = SurveyedInventory.describe(survey, servers.name(), SurveyedInventory.Etcd.OF_SERVER);
+                var note = "the inventory uses the server's etcd, because Patroni's " + unreachable.getMessage();
+                return new Description(
+                        other.cluster(),
+                        other.inventory(),
+                        Stream.concat(other.notes().stream(), Stream.of(note)).toList());
+            }
+        }
+        return description;
+    }
 
-/** The keys stay where vip-manager, confd and patronictl read them. */
-private SurveyedInventory.Etcd etcdFor(Patroni patroni) {
-var isOpen = patroni.etcd().equals(EtcdAccess.OPEN);
-if (patroni.dcsHosts().isEmpty()) { return SurveyedInventory.Etcd.OF_SERVER; }
-if (etcdChoice.configured().isEmpty()) { return isOpen ? SurveyedInventory.Etcd.OF_PATRONI : SurveyedInventory.Etcd.EXTERNAL; }
-var isSame = etcdChoice.configured().stream().anyMatch(url -> patroni.dcsHosts().contains(url.replaceFirst(".*//", "")));
-var isLocal = patroni.dcsHosts().stream().anyMatch(host -> host.matches("(127\\.|localhost).*"));
-return (isOpen && isSame) || isLocal || !patroni.dcs().equals("etcd3") ? SurveyedInventory.Etcd.OF_SERVER : SurveyedInventory.Etcd.EXTERNAL; }
+    /** The keys stay where vip-manager, confd and patronictl read them. */
+    private SurveyedInventory.Etcd etcdFor(Patroni patroni) {
+        var isOpen = patroni.etcd().equals(EtcdAccess.OPEN);
+        if (patroni.dcsHosts().isEmpty()) {
+            return SurveyedInventory.Etcd.OF_SERVER;
+        }
+        if (etcdChoice.configured().isEmpty()) {
+            return isOpen ? SurveyedInventory.Etcd.OF_PATRONI : SurveyedInventory.Etcd.EXTERNAL;
+        }
+        var isSame = etcdChoice.configured().stream()
+                .anyMatch(url -> patroni.dcsHosts().contains(url.replaceFirst(".*//", "")));
+        var isLocal = patroni.dcsHosts().stream().anyMatch(host -> host.matches("(127\\.|localhost).*"));
+        return (isOpen && isSame) || isLocal || !patroni.dcs().equals("etcd3")
+                ? SurveyedInventory.Etcd.OF_SERVER
+                : SurveyedInventory.Etcd.EXTERNAL;
+    }
 
-@Override public void checkEtcd(ClusterSpec spec, EtcdAccess access) { ClusterKeys.leader(etcd, spec, access); }
+    @Override
+    public void checkEtcd(ClusterSpec spec, EtcdAccess access) {
+        ClusterKeys.leader(etcd, spec, access);
+    }
 
     private static ClusterSettings onPort(int port) {
         var usual = ClusterSettings.defaults();
@@ -86,29 +107,58 @@ return (isOpen && isSame) || isLocal || !patroni.dcs().equals("etcd3") ? Surveye
                 usual.etcdEndpoints());
     }
 
-@Override public Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords) {
-var survey = hosts.survey(Hosts.of(spec.instances(), spec.settings()));
-var obstacles = new ArrayList<>(AdoptionObstacles.of(spec, survey, declaredPasswords));
-var notes = new ArrayList<>(AdoptionNotes.of(spec, survey));
-var passwords = secrets(spec.settings(), survey, declaredPasswords);
-var key = LeaderKeys.of(spec.settings().namespace(), spec.name()).leader();
-try {
-var holder = spec.settings().usesExternalEtcd() ? ClusterKeys.leader(etcd, spec, EtcdSecrets.access(spec.settings(), name -> Optional.ofNullable(passwords.get(name)))) : ClusterKeys.of(etcd, spec.name(), spec.settings()).leader();
-if (holder.isPresent() && !holder.equals(survey.patroni().map(Patroni::name))) { obstacles.add("the key %s is held by %s, which is not the primary's Patroni; choose another pg_namespace if it belongs to another cluster".formatted(key, holder.get())); }
-else if (holder.isEmpty() && survey.patroni().isPresent()) { notes.add("Patroni's leader key is not %s in this cluster's etcd; point vip-manager, confd and patronictl there, or they lose the primary".formatted(key)); }
-} catch (HandoverFailure unreachable) {
-obstacles.addAll(unreachable.reasons());
-if (!spec.settings().usesExternalEtcd() && survey.patroni().filter(patroni -> !patroni.etcd().equals(EtcdAccess.OPEN)).isPresent()) { obstacles.add("Patroni's etcd needs TLS or a login; set pg_etcd_external: true and pg_etcd_username to use Patroni's credentials"); } }
-HandoverFailure.throwIfAny(obstacles);
-return new Adoption(survey.patroni().isPresent(), AdoptionNotes.members(survey), notes, passwords); }
+    @Override
+    public Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords) {
+        var survey = hosts.survey(Hosts.of(spec.instances(), spec.settings()));
+        var obstacles = new ArrayList<>(AdoptionObstacles.of(spec, survey, declaredPasswords));
+        var notes = new ArrayList<>(AdoptionNotes.of(spec, survey));
+        var passwords = secrets(spec.settings(), survey, declaredPasswords);
+        var key = LeaderKeys.of(spec.settings().namespace(), spec.name()).leader();
+        try {
+            var holder = spec.settings().usesExternalEtcd()
+                    ? ClusterKeys.leader(
+                            etcd,
+                            spec,
+                            EtcdSecrets.access(spec.settings(), name -> Optional.ofNullable(passwords.get(name))))
+                    : ClusterKeys.of(etcd, spec.name(), spec.settings()).leader();
+            if (holder.isPresent() && !holder.equals(survey.patroni().map(Patroni::name))) {
+                obstacles.add(
+                        "the key %s is held by %s, which is not the primary's Patroni; choose another pg_namespace if it belongs to another cluster"
+                                .formatted(key, holder.get()));
+            } else if (holder.isEmpty() && survey.patroni().isPresent()) {
+                notes.add(
+                        "Patroni's leader key is not %s in this cluster's etcd; point vip-manager, confd and patronictl there, or they lose the primary"
+                                .formatted(key));
+            }
+        } catch (HandoverFailure unreachable) {
+            obstacles.addAll(unreachable.reasons());
+            if (!spec.settings().usesExternalEtcd()
+                    && survey.patroni()
+                            .filter(patroni -> !patroni.etcd().equals(EtcdAccess.OPEN))
+                            .isPresent()) {
+                obstacles.add(
+                        "Patroni's etcd needs TLS or a login; set pg_etcd_external: true and pg_etcd_username to use Patroni's credentials");
+            }
+        }
+        HandoverFailure.throwIfAny(obstacles);
+        return new Adoption(survey.patroni().isPresent(), AdoptionNotes.members(survey), notes, passwords);
+    }
 
-private static SortedMap<String, Secret> secrets(ClusterSettings settings, ClusterSurvey survey, SortedMap<String, Secret> declared) {
-var secrets = new TreeMap<String, Secret>();
-survey.patroni().filter(_ -> settings.usesExternalEtcd()).ifPresent(patroni -> secrets.putAll(EtcdSecrets.of(patroni.etcd())));
-survey.patroni().filter(_ -> settings.value(NamedSetting.REST_KEEPS_PASSWORD).orElseThrow()).flatMap(Patroni::carried).flatMap(HostSurvey.Carried::restPassword).ifPresent(password -> secrets.put(SecretNames.REST_API, password));
-secrets.putAll(declared);
-secrets.putAll(survey.passwords(settings.inside().replicationRole().value()));
-return secrets; }
+    private static SortedMap<String, Secret> secrets(
+            ClusterSettings settings, ClusterSurvey survey, SortedMap<String, Secret> declared) {
+        var secrets = new TreeMap<String, Secret>();
+        survey.patroni()
+                .filter(_ -> settings.usesExternalEtcd())
+                .ifPresent(patroni -> secrets.putAll(EtcdSecrets.of(patroni.etcd())));
+        survey.patroni()
+                .filter(_ -> settings.value(NamedSetting.REST_KEEPS_PASSWORD).orElseThrow())
+                .flatMap(Patroni::carried)
+                .flatMap(HostSurvey.Carried::restPassword)
+                .ifPresent(password -> secrets.put(SecretNames.REST_API, password));
+        secrets.putAll(declared);
+        secrets.putAll(survey.passwords(settings.inside().replicationRole().value()));
+        return secrets;
+    }
 
     @Override
     public List<String> release(ClusterState state, boolean toPatroni) {
@@ -120,15 +170,15 @@ return secrets; }
             // Fails unless the server runs and lets the superuser in.
             hosts.run(host, "list-slots");
             var saved = toPatroni ? Patroni.in(hosts.run(host, "saved-patroni")) : Optional.<Patroni>empty();
-var problems = toPatroni ? saved
-                            .map(Patroni::problems)
+            var problems = toPatroni
+                    ? saved.map(Patroni::problems)
                             .orElse(List.of(
                                     "%s was not adopted from Patroni; remove it first, or release without --to-patroni"
                                             .formatted(host.instance())))
                     : List.<String>of();
             HandoverFailure.throwIfAny(
                     problems.stream().map(why -> host.address() + ": " + why).toList());
-return saved.flatMap(Patroni::closesPort).orElse(false);
+            return saved.flatMap(Patroni::closesPort).orElse(false);
         });
         ClusterKeys.of(etcd, state.name(), state.settings()).leader();
         return notes(state.settings(), toPatroni, closePorts.contains(true));
@@ -136,9 +186,15 @@ return saved.flatMap(Patroni::closesPort).orElse(false);
 
     private static List<String> notes(ClusterSettings settings, boolean toPatroni, boolean closesPort) {
         var notes = new ArrayList<String>();
-        if (!toPatroni) { notes.add("there is no failover afterwards, and health checks on port %d fail".formatted(settings.restPort())); }
-else if (closesPort) { notes.add("health checks on port %d fail while Patroni starts, because its Python ignores the user's site directory".formatted(settings.restPort())); }
-var around = settings.around();
+        if (!toPatroni) {
+            notes.add("there is no failover afterwards, and health checks on port %d fail"
+                    .formatted(settings.restPort()));
+        } else if (closesPort) {
+            notes.add(
+                    "health checks on port %d fail while Patroni starts, because its Python ignores the user's site directory"
+                            .formatted(settings.restPort()));
+        }
+        var around = settings.around();
         if (around.balancer().isPresent()
                 || around.pooler().isPresent()
                 || around.virtualAddress().isPresent()) {

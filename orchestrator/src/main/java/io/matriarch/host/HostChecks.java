@@ -110,6 +110,13 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     private List<Finding> ports() {
         var findings = new ArrayList<Finding>();
         for (var instance : host.spec().instances()) {
+            if (new PatroniHost(layout, facts()).runs(instance)) {
+                findings.add(warning(
+                        "ports",
+                        "Patroni runs on the ports of " + instance.id(),
+                        "take its cluster over with matriarch adopt; a new cluster needs other ports"));
+                continue;
+            }
             instance.ports()
                     .forEach((port, key) -> port(port, key, ownUid(instance)).ifPresent(findings::add));
         }

@@ -44,7 +44,8 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                         postgres(host, instance),
                         sidecars(host.facts(), instance),
                         virtualIp(host.facts(), instance),
-                        unit(host, instance)))
+                        unit(host, instance),
+                        new PatroniHost(layout, host.facts()).plan(instance)))
                 .reduce(account.and(key).and(directories(host)), Plan::and);
     }
 
@@ -72,7 +73,8 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
 
     private Plan postgres(SurveyedHost host, Instance instance) {
         var version = version(instance);
-        if (version.filter(host.facts().postgresVersions()::contains).isPresent()) {
+        if (version.filter(host.facts().postgresVersions()::contains).isPresent()
+                || new PatroniHost(layout, host.facts()).runs(instance)) {
             return Plan.NOTHING;
         }
         if (layout.binDirectory().isEmpty()) {

@@ -83,6 +83,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         questions.add("instance:" + layout.home(instance));
         layout.directories(instance).forEach(path -> questions.add("directory:" + path));
         questions.add("unit:" + unit.name());
+        questions.add("patroni:" + instance.settings().restPort());
         unit.files().forEach(file -> questions.add("checksum:" + file.path()));
         questions.add("sudo:" + HostPlanner.startCommand(unit.name()));
         instance.settings()

@@ -39,6 +39,12 @@ record Topology(List<HostSpec> hosts, List<List<String>> etcdGroups) {
                 .forEach(cluster -> cluster.spec()
                         .instances()
                         .forEach(instance -> add(hosts, instance, cluster.spec().settings())));
+        // Only the server has the credentials for an external etcd.
+        if (!hosts.isEmpty()
+                && inventory.clusters().values().stream()
+                        .allMatch(cluster -> cluster.spec().settings().usesExternalEtcd())) {
+            return new Topology(List.copyOf(hosts.values()), List.of());
+        }
         for (var member : EtcdGroupReader.read(source.text(), inventory.etcdEndpoints())) {
             hosts.merge(
                     member.address(),
@@ -57,6 +63,7 @@ record Topology(List<HostSpec> hosts, List<List<String>> etcdGroups) {
         return new Topology(
                 List.copyOf(hosts.values()),
                 clusters.values().stream()
+                        .filter(cluster -> !cluster.settings().usesExternalEtcd())
                         .map(cluster -> cluster.settings().etcdEndpoints())
                         .distinct()
                         .toList());

@@ -1,12 +1,12 @@
 package io.matriarch.http;
 
-import io.matriarch.handover.HandoverFailure;
-import io.matriarch.handover.HandoverPlanner;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.handover.HandoverFailure;
+import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.http.wire.ApplyRequest;
@@ -71,7 +71,7 @@ final class ApplyResource {
     private final Journal journal;
     private final Placements placements;
     private final EtcdChoice etcd;
-private final HandoverPlanner planner;
+    private final HandoverPlanner planner;
     private final InstantSource clock;
     private final Optional<RepositoryProbes> repositories;
 
@@ -80,7 +80,8 @@ private final HandoverPlanner planner;
         this.secrets = secrets;
         this.journal = journal;
         this.placements = placements;
-        this.etcd = ports.etcd(); this.planner = ports.handovers();
+        this.etcd = ports.etcd();
+        this.planner = ports.handovers();
         this.clock = ports.clock();
         this.repositories = ports.repositories().map(hosts -> new RepositoryProbes(hosts, ports.clock()));
     }
@@ -167,11 +168,20 @@ private final HandoverPlanner planner;
     }
 
     /** With wrong credentials the primary would lose its lease. */
-private void checkEtcd(String file, DeclaredCluster declared, ClusterState state) {
-try { secrets.changedEtcd(declared, state).ifPresent(access -> planner.checkEtcd(declared.spec(), access)); }
-catch (HandoverFailure failure) { throw refused(List.of(new InventoryError(file, state.name() + ".pg_etcd_external", 0, "", "with the declared credentials, " + failure.getMessage()))); } }
+    private void checkEtcd(String file, DeclaredCluster declared, ClusterState state) {
+        try {
+            secrets.changedEtcd(declared, state).ifPresent(access -> planner.checkEtcd(declared.spec(), access));
+        } catch (HandoverFailure failure) {
+            throw refused(List.of(new InventoryError(
+                    file,
+                    state.name() + ".pg_etcd_external",
+                    0,
+                    "",
+                    "with the declared credentials, " + failure.getMessage())));
+        }
+    }
 
-private Draft draft(
+    private Draft draft(
             Inventory declared,
             List<ClusterView> views,
             SortedMap<ClusterName, DriftReport> drifts,
@@ -185,8 +195,11 @@ private Draft draft(
             case ApplyPlan.Outcome.Contradicted contradicted -> throw refused(contradicted.errors());
             case ApplyPlan.Outcome.Planned planned -> {
                 refuseAny(conflicts, inventory.file());
-                inventory.clusters().forEach((name, cluster) -> checkEtcd(inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name))));
-var unheeded = new TreeMap<ClusterName, List<String>>();
+                inventory
+                        .clusters()
+                        .forEach((name, cluster) -> checkEtcd(
+                                inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name))));
+                var unheeded = new TreeMap<ClusterName, List<String>>();
                 var changed = new TreeMap<ClusterName, List<String>>();
                 current.forEach((name, state) -> inventory.cluster(name).ifPresent(cluster -> {
                     unheeded.put(name, secrets.unheeded(cluster, state));

@@ -1,17 +1,17 @@
 package io.matriarch.http;
 
-import io.matriarch.protocol.agent.EtcdAccess;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -88,18 +88,26 @@ final class DeclaredSecrets {
         if (changed.contains(SecretNames.REST_API)) {
             owners.add("the REST API");
         }
-        if (changed.stream().anyMatch(EtcdSecrets.NAMES::contains)) { owners.add("etcd"); }
-return owners;
+        if (changed.stream().anyMatch(EtcdSecrets.NAMES::contains)) {
+            owners.add("etcd");
+        }
+        return owners;
     }
 
     /** The credentials for an external etcd, if {@code declared} changes them. Blocks. */
-Optional<EtcdAccess> changedEtcd(DeclaredCluster declared, ClusterState state) {
-var next = declared.etcdSecrets();
-if (next.isEmpty()) { return Optional.empty(); }
-var inForce = revisions.view(state.name(), state.settings());
-return Optional.of(EtcdSecrets.access(declared.spec().settings(), name -> Optional.ofNullable(next.get(name)).or(() -> inForce.get(name)))).filter(_ -> !changedNames(next, inForce).isEmpty()); }
+    Optional<EtcdAccess> changedEtcd(DeclaredCluster declared, ClusterState state) {
+        var next = declared.etcdSecrets();
+        if (next.isEmpty()) {
+            return Optional.empty();
+        }
+        var inForce = revisions.view(state.name(), state.settings());
+        return Optional.of(EtcdSecrets.access(
+                        declared.spec().settings(),
+                        name -> Optional.ofNullable(next.get(name)).or(() -> inForce.get(name))))
+                .filter(_ -> !changedNames(next, inForce).isEmpty());
+    }
 
-/** Whose declared password is another than the one that the cluster was built with, and keeps. Blocks. */
+    /** Whose declared password is another than the one that the cluster was built with, and keeps. Blocks. */
     List<String> unheeded(DeclaredCluster declared, ClusterState state) {
         if (declared.systemPasswords().isEmpty()
                 || declared.spec().settings().inside().upstream().isPresent()) {

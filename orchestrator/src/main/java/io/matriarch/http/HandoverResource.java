@@ -158,8 +158,12 @@ final class HandoverResource {
         if (ApplyPlan.of(alone, current, new TreeMap<>(), clock.instant())
                 instanceof ApplyPlan.Outcome.Contradicted contradicted) {
             // The passwords for an upstream are on the hosts.
-var errors = contradicted.errors().stream().filter(error -> !error.path().equals(name + ".pg_upstream")).toList();
-if (!errors.isEmpty()) { throw ApplyResource.refused(errors); }
+            var errors = contradicted.errors().stream()
+                    .filter(error -> !error.path().equals(name + ".pg_upstream"))
+                    .toList();
+            if (!errors.isEmpty()) {
+                throw ApplyResource.refused(errors);
+            }
         }
         current.put(
                 name,

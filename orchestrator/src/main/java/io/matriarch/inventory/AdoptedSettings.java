@@ -1,74 +1,126 @@
 package io.matriarch.inventory;
 
-import java.util.function.Function;
-import java.util.ArrayList;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.cluster.ClusterState;
-import java.util.stream.Collectors;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.InstanceSpec;
-import java.util.List;
-import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.SslMode;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Checks the keys by which a cluster keeps parts of another installation, and collects the members' names. */
 final class AdoptedSettings {
 
-/** Each first one has no effect without the second. */
-private static final List<List<NamedSetting<?>>> DEPENDENT = List.of(
-List.of(NamedSetting.ETCD_USER, NamedSetting.ETCD_EXTERNAL),
-List.of(NamedSetting.REST_KEYFILE, NamedSetting.REST_CERTFILE),
-List.of(NamedSetting.REST_ALLOWLIST, NamedSetting.REST_USER),
-List.of(NamedSetting.REPLICATION_SSLROOTCERT, NamedSetting.REPLICATION_SSLMODE));
+    /** Each first one has no effect without the second. */
+    private static final List<List<NamedSetting<?>>> DEPENDENT = List.of(
+            List.of(NamedSetting.ETCD_USER, NamedSetting.ETCD_EXTERNAL),
+            List.of(NamedSetting.REST_KEYFILE, NamedSetting.REST_CERTFILE),
+            List.of(NamedSetting.REST_ALLOWLIST, NamedSetting.REST_USER),
+            List.of(NamedSetting.REPLICATION_SSLROOTCERT, NamedSetting.REPLICATION_SSLMODE));
 
-private final Findings findings;
-private final HostVariables primary;
+    private final Findings findings;
+    private final HostVariables primary;
 
-AdoptedSettings(Findings findings, HostVariables primary) { this.findings = findings; this.primary = primary; }
+    AdoptedSettings(Findings findings, HostVariables primary) {
+        this.findings = findings;
+        this.primary = primary;
+    }
 
-DeclaredCluster addTo(DeclaredCluster cluster) {
-var spec = cluster.spec();
-var names = new TreeMap<InstanceId, String>();
-var taken = spec.instances().stream().map(instance -> instance.id().value()).collect(Collectors.toCollection(TreeSet::new));
-for (var instance : spec.instances()) {
-instance.settingsIn(spec.settings()).declared(NamedSetting.MEMBER_NAME).filter(name -> !name.equals(instance.id().value())).ifPresent(name -> {
-names.put(instance.id(), name);
-if (!taken.add(name)) { findings.error(at(NamedSetting.MEMBER_NAME.key()), "patroni_name %s of %s is already the name or id of another instance".formatted(name, instance.id())); }
-});
-}
-check(spec.declaredPrimary().settingsIn(spec.settings()));
-if (cluster.etcdSecrets().containsKey(EtcdSecrets.CERTIFICATE) != cluster.etcdSecrets().containsKey(EtcdSecrets.KEY)) { findings.error(at(NamedSetting.ETCD_EXTERNAL.key()), "pg_etcd_cert and pg_etcd_key must be declared together"); }
-return cluster.with(new MemberNames(names).declaredIn(spec.settings()));
-}
+    DeclaredCluster addTo(DeclaredCluster cluster) {
+        var spec = cluster.spec();
+        var names = new TreeMap<InstanceId, String>();
+        var taken = spec.instances().stream()
+                .map(instance -> instance.id().value())
+                .collect(Collectors.toCollection(TreeSet::new));
+        for (var instance : spec.instances()) {
+            instance.settingsIn(spec.settings())
+                    .declared(NamedSetting.MEMBER_NAME)
+                    .filter(name -> !name.equals(instance.id().value()))
+                    .ifPresent(name -> {
+                        names.put(instance.id(), name);
+                        if (!taken.add(name)) {
+                            findings.error(
+                                    at(NamedSetting.MEMBER_NAME.key()),
+                                    "patroni_name %s of %s is already the name or id of another instance"
+                                            .formatted(name, instance.id()));
+                        }
+                    });
+        }
+        check(spec.declaredPrimary().settingsIn(spec.settings()));
+        if (cluster.etcdSecrets().containsKey(EtcdSecrets.CERTIFICATE)
+                != cluster.etcdSecrets().containsKey(EtcdSecrets.KEY)) {
+            findings.error(
+                    at(NamedSetting.ETCD_EXTERNAL.key()), "pg_etcd_cert and pg_etcd_key must be declared together");
+        }
+        return cluster.with(new MemberNames(names).declaredIn(spec.settings()));
+    }
 
-private void check(ClusterSettings settings) {
-for (var pair : DEPENDENT) {
-if (settings.declared(pair.getFirst()).isPresent() && settings.value(pair.getLast()).filter(value -> !value.equals(false)).isEmpty()) {
-findings.adjusted(at(pair.getFirst().key()), "%s has no effect without %s".formatted(pair.getFirst().key(), pair.getLast().key())); }
-}
-if (settings.declared(NamedSetting.UPSTREAM_SLOT).isPresent() && settings.inside().upstream().isEmpty()) { findings.adjusted(at(NamedSetting.UPSTREAM_SLOT.key()), "pg_upstream_slot applies only to standby clusters"); }
-if (settings.value(NamedSetting.REPLICATION_SSLMODE).filter(SslMode::verifies).isPresent() && settings.declared(NamedSetting.REPLICATION_SSLROOTCERT).isEmpty()) { findings.error(at(NamedSetting.REPLICATION_SSLMODE.key()), "this pg_replication_sslmode requires pg_replication_sslrootcert"); }
-}
+    private void check(ClusterSettings settings) {
+        for (var pair : DEPENDENT) {
+            if (settings.declared(pair.getFirst()).isPresent()
+                    && settings.value(pair.getLast())
+                            .filter(value -> !value.equals(false))
+                            .isEmpty()) {
+                findings.adjusted(
+                        at(pair.getFirst().key()),
+                        "%s has no effect without %s"
+                                .formatted(pair.getFirst().key(), pair.getLast().key()));
+            }
+        }
+        if (settings.declared(NamedSetting.UPSTREAM_SLOT).isPresent()
+                && settings.inside().upstream().isEmpty()) {
+            findings.adjusted(
+                    at(NamedSetting.UPSTREAM_SLOT.key()), "pg_upstream_slot applies only to standby clusters");
+        }
+        if (settings.value(NamedSetting.REPLICATION_SSLMODE)
+                        .filter(SslMode::verifies)
+                        .isPresent()
+                && settings.declared(NamedSetting.REPLICATION_SSLROOTCERT).isEmpty()) {
+            findings.error(
+                    at(NamedSetting.REPLICATION_SSLMODE.key()),
+                    "this pg_replication_sslmode requires pg_replication_sslrootcert");
+        }
+    }
 
-private Value at(String key) { return primary.get(key).orElseGet(primary::where); }
+    private Value at(String key) {
+        return primary.get(key).orElseGet(primary::where);
+    }
 
-/** What {@code declared} would change of the keys in etcd that a running cluster depends on. */
-static List<String> contradictions(ClusterSpec declared, ClusterState state) {
-var found = new ArrayList<String>();
-var next = declared.settings();
-if (next.usesExternalEtcd() && next.etcdEndpoints().isEmpty()) { found.add("pg_etcd_external requires the group etcd"); }
-if (!ApplyPlan.isThere(state)) { return found; }
-Stream.of(NamedSetting.ETCD_EXTERNAL, NamedSetting.ETCD_USER).filter(setting -> (next.usesExternalEtcd() || state.settings().usesExternalEtcd()) && !next.value(setting).equals(state.settings().value(setting)))
-.forEach(setting -> found.add("%s cannot be changed on an existing cluster; it is %s".formatted(setting.key(), state.settings().declared(setting).orElse("not set"))));
-Function<InstanceId, String> before = id -> MemberNames.of(state.settingsOf(id), id).nameOf(id);
-var after = MemberNames.of(next);
-declared.instances().stream().map(InstanceSpec::id).filter(id -> state.instance(id).isPresent() && !before.apply(id).equals(after.nameOf(id)))
-.forEach(id -> found.add("patroni_name cannot be changed on an existing instance; that of %s is %s".formatted(id, before.apply(id))));
-return found;
-}
+    /** What {@code declared} would change of the keys in etcd that a running cluster depends on. */
+    static List<String> contradictions(ClusterSpec declared, ClusterState state) {
+        var found = new ArrayList<String>();
+        var next = declared.settings();
+        if (next.usesExternalEtcd() && next.etcdEndpoints().isEmpty()) {
+            found.add("pg_etcd_external requires the group etcd");
+        }
+        if (!ApplyPlan.isThere(state)) {
+            return found;
+        }
+        Stream.of(NamedSetting.ETCD_EXTERNAL, NamedSetting.ETCD_USER)
+                .filter(setting -> (next.usesExternalEtcd() || state.settings().usesExternalEtcd())
+                        && !next.value(setting).equals(state.settings().value(setting)))
+                .forEach(setting -> found.add("%s cannot be changed on an existing cluster; it is %s"
+                        .formatted(
+                                setting.key(),
+                                state.settings().declared(setting).orElse("not set"))));
+        Function<InstanceId, String> before =
+                id -> MemberNames.of(state.settingsOf(id), id).nameOf(id);
+        var after = MemberNames.of(next);
+        declared.instances().stream()
+                .map(InstanceSpec::id)
+                .filter(id ->
+                        state.instance(id).isPresent() && !before.apply(id).equals(after.nameOf(id)))
+                .forEach(id -> found.add("patroni_name cannot be changed on an existing instance; that of %s is %s"
+                        .formatted(id, before.apply(id))));
+        return found;
+    }
 }

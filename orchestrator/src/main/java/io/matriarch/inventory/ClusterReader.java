@@ -142,7 +142,8 @@ final class ClusterReader {
                         declared.backupSecrets(),
                         declared.baselines(),
                         variables))
-                .map(read -> new RestLogin(reader).addTo(read, primary.get().host())).map(new AdoptedSettings(reader.findings(), primary.get().host())::addTo);
+                .map(read -> new RestLogin(reader).addTo(read, primary.get().host()))
+                .map(new AdoptedSettings(reader.findings(), primary.get().host())::addTo);
     }
 
     private void refuseSecondSeq(String name, List<Identity> members) {

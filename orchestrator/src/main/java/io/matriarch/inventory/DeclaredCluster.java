@@ -1,12 +1,12 @@
 package io.matriarch.inventory;
 
-import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -57,12 +57,20 @@ public record DeclaredCluster(
     }
 
     /** Of {@link #ownPasswords}, those of PostgreSQL's roles. */
-public SortedMap<String, Secret> systemPasswords() { var some = new TreeMap<>(ownPasswords); some.keySet().removeAll(EtcdSecrets.NAMES); return some; }
+    public SortedMap<String, Secret> systemPasswords() {
+        var some = new TreeMap<>(ownPasswords);
+        some.keySet().removeAll(EtcdSecrets.NAMES);
+        return some;
+    }
 
-/** Of {@link #ownPasswords}, the credentials for an external etcd. */
-public SortedMap<String, Secret> etcdSecrets() { var some = new TreeMap<>(ownPasswords); some.keySet().retainAll(EtcdSecrets.NAMES); return some; }
+    /** Of {@link #ownPasswords}, the credentials for an external etcd. */
+    public SortedMap<String, Secret> etcdSecrets() {
+        var some = new TreeMap<>(ownPasswords);
+        some.keySet().retainAll(EtcdSecrets.NAMES);
+        return some;
+    }
 
-DeclaredCluster with(ClusterSettings settings) {
+    DeclaredCluster with(ClusterSettings settings) {
         return with(new ClusterSpec(spec.name(), settings, spec.instances()));
     }
 

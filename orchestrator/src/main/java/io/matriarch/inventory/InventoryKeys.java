@@ -1,6 +1,5 @@
 package io.matriarch.inventory;
 
-import io.matriarch.protocol.internal.member.EtcdSecrets;
 import static io.matriarch.inventory.InventoryKey.Scope.CLUSTER;
 import static io.matriarch.inventory.InventoryKey.Scope.CLUSTER_OR_HOST;
 import static io.matriarch.inventory.InventoryKey.Scope.HOST;
@@ -9,6 +8,7 @@ import static io.matriarch.inventory.InventoryKey.Scope.SAME_ON_ALL_HOSTS;
 import io.matriarch.inventory.InventoryKey.Parser;
 import io.matriarch.inventory.InventoryKey.Scalar;
 import io.matriarch.inventory.InventoryKey.Scope;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -193,10 +193,10 @@ final class InventoryKeys {
         declare(key(
                 "zone", HOST, "", "Group of hosts that can fail together, such as a rack or an availability zone."));
         declare(key(EtcdSecrets.CA, HOST, "", "Root certificates of an external etcd, in PEM; read on the primary."));
-declare(key(EtcdSecrets.CERTIFICATE, HOST, "", "Client certificate for it, in PEM; read on the primary."));
-declare(key(EtcdSecrets.KEY, HOST, "", "That certificate's private key, in PEM; read on the primary."));
-declare(key(EtcdSecrets.PASSWORD, HOST, "", "Password of `pg_etcd_username`; read on the primary."));
-declare(key("patroni_tags", HOST, "", "Patroni's tags, such as `nofailover`."));
+        declare(key(EtcdSecrets.CERTIFICATE, HOST, "", "Client certificate for it, in PEM; read on the primary."));
+        declare(key(EtcdSecrets.KEY, HOST, "", "That certificate's private key, in PEM; read on the primary."));
+        declare(key(EtcdSecrets.PASSWORD, HOST, "", "Password of `pg_etcd_username`; read on the primary."));
+        declare(key("patroni_tags", HOST, "", "Patroni's tags, such as `nofailover`."));
         declare(key("pg_upstream", HOST, "", "Server to stream from; on the primary it makes a standby cluster.")
                 .shownAs(settings -> settings.inside().upstream()));
         declare(key("pg_delay", HOST, "", "Apply delay; 1h for the role `delayed`.")

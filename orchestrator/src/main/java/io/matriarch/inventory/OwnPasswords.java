@@ -1,8 +1,8 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.agent.Secret;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,19 +35,29 @@ final class OwnPasswords {
         var passwords = new TreeMap<String, Secret>();
         read(primary, OF_SUPERUSER).ifPresent(password -> passwords.put("postgres", password));
         read(primary, OF_REPLICATION).ifPresent(password -> passwords.put(REPLICATOR, password));
-        passwords.putAll(ofEtcd(primary)); return passwords; }
+        passwords.putAll(ofEtcd(primary));
+        return passwords;
+    }
 
-private SortedMap<String, Secret> ofEtcd(HostVariables primary) {
-var secrets = new TreeMap<String, Secret>();
-var isExternal = primary.get(NamedSetting.ETCD_EXTERNAL.key()).flatMap(Value::text).flatMap(NamedSetting.ETCD_EXTERNAL.parser()).orElse(false);
-for (var key : EtcdSecrets.NAMES) {
-primary.get(key).filter(value -> !TypedReader.isNull(value)).ifPresent(value -> {
-if (isExternal) { reader.secret(value, key + " must be text or a reference to a secret").filter(text -> !text.isEmpty()).ifPresent(text -> secrets.put(key, new Secret(text))); }
-else { reader.findings().adjusted(value, key + " has no effect without pg_etcd_external: true"); }
-});
-}
-return secrets;
-}
+    private SortedMap<String, Secret> ofEtcd(HostVariables primary) {
+        var secrets = new TreeMap<String, Secret>();
+        var isExternal = primary.get(NamedSetting.ETCD_EXTERNAL.key())
+                .flatMap(Value::text)
+                .flatMap(NamedSetting.ETCD_EXTERNAL.parser())
+                .orElse(false);
+        for (var key : EtcdSecrets.NAMES) {
+            primary.get(key).filter(value -> !TypedReader.isNull(value)).ifPresent(value -> {
+                if (isExternal) {
+                    reader.secret(value, key + " must be text or a reference to a secret")
+                            .filter(text -> !text.isEmpty())
+                            .ifPresent(text -> secrets.put(key, new Secret(text)));
+                } else {
+                    reader.findings().adjusted(value, key + " has no effect without pg_etcd_external: true");
+                }
+            });
+        }
+        return secrets;
+    }
 
     private Optional<Secret> read(HostVariables primary, String key) {
         return primary.get(key)

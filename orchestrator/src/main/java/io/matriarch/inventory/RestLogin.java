@@ -29,7 +29,7 @@ final class RestLogin {
         var user = declaredUser.isPresent() ? settings.declared(NamedSetting.REST_USER) : Optional.of(DEFAULT_USER);
         var password = user.flatMap(_ -> declared(primary, PASSWORD)).flatMap(this::password);
         var keeps = settings.value(NamedSetting.REST_KEEPS_PASSWORD).orElseThrow();
-if (declared(primary, PASSWORD).isEmpty() && !keeps) {
+        if (declared(primary, PASSWORD).isEmpty() && !keeps) {
             declaredUser.ifPresent(value ->
                     reader.findings().adjusted(value, "patroni_username has no effect without patroni_password"));
         }

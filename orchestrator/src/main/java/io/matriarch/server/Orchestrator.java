@@ -18,7 +18,6 @@ import io.matriarch.http.ApiTls;
 import io.matriarch.http.HttpApi;
 import io.matriarch.http.HttpPorts;
 import io.matriarch.http.HttpSettings;
-import io.matriarch.lease.EtcdLeaderWatch;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -156,10 +155,7 @@ public final class Orchestrator implements AutoCloseable {
                                 AccessPorts.in(journal.dataSource()),
                                 apiTls(settings, authority),
                                 new SurveyingPlanner(
-                                        hosts,
-                                        leaders,
-                                        settings.installation().etcd(),
-                                        blocking),
+                                        hosts, leaders, settings.installation().etcd(), blocking),
                                 Optional.of(connector.repositoryHosts()))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));

@@ -1,7 +1,6 @@
 package io.matriarch.ssh;
 
 import io.matriarch.lease.EtcdChoice;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
@@ -12,6 +11,7 @@ import io.matriarch.protocol.agent.PatroniApi;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
 import io.matriarch.protocol.spec.DatabaseSpec;
@@ -71,8 +71,10 @@ final class AgentConfigs {
 
     private AgentConfig withCurrentPasswords(NodeProfile profile, SecretRevisions.View revision) {
         var cluster = profile.instance().cluster();
-        var etcd = profile.settings().usesExternalEtcd() ? new EtcdChoice(List.of(), EtcdSecrets.access(profile.settings(), revision::get)) : installation.etcd();
-return new AgentConfig(
+        var etcd = profile.settings().usesExternalEtcd()
+                ? new EtcdChoice(List.of(), EtcdSecrets.access(profile.settings(), revision::get))
+                : installation.etcd();
+        return new AgentConfig(
                 profile.instance(),
                 profile.address(),
                 installation.baseDirectory(),

@@ -1,18 +1,18 @@
 package io.matriarch.ssh;
 
-import io.matriarch.protocol.agent.EtcdAccess;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.agent.AgentJson;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.NewerConfiguration;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.secret.internal.SecretRevisions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,9 +58,16 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
         passwords.put("replicator", config.replicationPassword());
         Optional.ofNullable(config.rolePasswords().get(MetricsSpec.ROLE.name()))
                 .ifPresent(password -> passwords.put(SecretNames.of(MetricsSpec.ROLE.name()), password));
-        if (config.settings().usesExternalEtcd()) { passwords.putAll(EtcdSecrets.of(config.etcdAccess().orElse(EtcdAccess.OPEN))); passwords.values().removeIf(secret -> secret.value().isEmpty()); }
-config.patroni().filter(_ -> config.settings().value(NamedSetting.REST_KEEPS_PASSWORD).orElseThrow()).ifPresent(api -> passwords.put(SecretNames.REST_API, api.password()));
-return passwords;
+        if (config.settings().usesExternalEtcd()) {
+            passwords.putAll(EtcdSecrets.of(config.etcdAccess().orElse(EtcdAccess.OPEN)));
+            passwords.values().removeIf(secret -> secret.value().isEmpty());
+        }
+        config.patroni()
+                .filter(_ -> config.settings()
+                        .value(NamedSetting.REST_KEEPS_PASSWORD)
+                        .orElseThrow())
+                .ifPresent(api -> passwords.put(SecretNames.REST_API, api.password()));
+        return passwords;
     }
 
     /** Whether it says what {@code state} declares for its instance. */

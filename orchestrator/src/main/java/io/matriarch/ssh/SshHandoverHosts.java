@@ -50,9 +50,13 @@ public final class SshHandoverHosts implements HandoverHosts {
         store(host, name, "set -- " + arguments + " \"$@\"\n" + RemoteScript.HANDOVER.text());
     }
 
-    @Override public void storeStandIn(NodeProfile host) { Stream.of("handover_stand_in.py", "handover_port.py").forEach(name -> store(host, name, RemoteScript.read(name))); }
+    @Override
+    public void storeStandIn(NodeProfile host) {
+        Stream.of("handover_stand_in.py", "handover_port.py")
+                .forEach(name -> store(host, name, RemoteScript.read(name)));
+    }
 
-@Override
+    @Override
     public void installAgent(NodeProfile host) {
         try (var session = connector.connect(host)) {
             var agent = connector.attachment(session, host, _ -> {}).host();

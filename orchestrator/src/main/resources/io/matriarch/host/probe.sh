@@ -83,6 +83,17 @@ may_sudo() {
     if is_root; then sudo -n -l -U "$user" $1; else sudo -n -l $1; fi >/dev/null 2>&1 && say sudo "$1"
 }
 
+# The unit of the Patroni that listens on that port.
+patroni() {
+    pid=$(ss -Hltnp "sport = :$1" 2>/dev/null | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -n 1)
+    tr '\0' '\n' 2>/dev/null <"/proc/${pid:-0}/cmdline" | head -n 3 | grep -qE '(^|/)patroni(\.py)?$' || return 0
+    unit=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$pid/cgroup" | head -n 1)
+    case $unit in *patroni*) ;; *) [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = "MainPID=$pid" ] || unit=none ;; esac
+    say patroni "$1" "$unit"
+    for verb in disable enable; do as_user sudo -n -l /usr/bin/systemctl $verb --now "$unit" >/dev/null || return 0; done
+    say patroni-sudo "$1"
+}
+
 listeners() {
     awk '$4 == "0A" { printf "listener\t%s\t%s\n", $2, $8 }' /proc/net/tcp /proc/net/tcp6 2>/dev/null
     ss -Hltnp 2>/dev/null | sed -n 's/^[^ ]* *[^ ]* *[^ ]* *[^ ]*:\([0-9]*\) .*users:(("\([^"]*\)".*/process\t\1\t\2/p'
@@ -144,6 +155,7 @@ for question in "$@"; do
         checksum) checksum "$subject" ;;
         sudo) may_sudo "$subject" ;;
         etcd) etcd_facts ;;
+        patroni) patroni "$subject" ;;
     esac
 done
 exit 0

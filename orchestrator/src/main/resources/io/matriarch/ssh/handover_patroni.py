@@ -170,7 +170,9 @@ def carried(config: "Json", cluster: "Cluster") -> "Json":
     variables = ssl_variables(postgresql.get("authentication", {}).get("replication", {}))
     variables.update({f"pg_callback_{name}": (postgresql.get("callbacks") or {}).get(name) for name in CALLBACKS})
     if rest.get("certfile"):
-        variables.update({f"patroni_{key}": os.path.abspath(rest[key]) for key in ("certfile", "keyfile") if key in rest})
+        variables.update(
+            {f"patroni_{key}": os.path.abspath(rest[key]) for key in ("certfile", "keyfile") if key in rest}
+        )
     if str(rest["listen"]).rsplit(":", 1)[0] in ("", "*", "0.0.0.0", "[::]", "::"):
         variables["patroni_listen"] = "0.0.0.0"
     # Agents check no client certificates, so write requests that need one stay off.

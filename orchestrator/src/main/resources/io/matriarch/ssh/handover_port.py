@@ -23,4 +23,4 @@ def ask_before_binding(marker: str, network: str, address: "tuple[str, int]") ->
         return bind(server)
 
     if os.readlink("/proc/self/ns/net") == network:
-        socketserver.TCPServer.server_bind = server_bind  # type: ignore[method-assign, assignment]
+        socketserver.TCPServer.server_bind = server_bind  # type: ignore[assignment]

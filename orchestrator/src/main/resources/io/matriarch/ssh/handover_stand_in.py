@@ -144,7 +144,7 @@ class HealthCheck(http.server.BaseHTTPRequestHandler):
             self.send_header("Content-Length", "0")
             self.end_headers()
 
-    do_GET = do_HEAD = do_OPTIONS = answer  # noqa: N815
+    do_GET = do_HEAD = do_OPTIONS = answer
 
 
 def start(stand_in: StandIn, connect: "Callable[[], Any]", takes_hook: bool, keeps_keys: bool) -> None:

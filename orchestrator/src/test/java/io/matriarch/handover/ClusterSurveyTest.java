@@ -1,13 +1,10 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.internal.member.MemberNames;
-import io.matriarch.protocol.spec.NamedSetting;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.protocol.spec.SslMode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.handover.HostSurvey.Role;
 import io.matriarch.handover.HostSurvey.Slot;
@@ -18,7 +15,10 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +52,11 @@ class ClusterSurveyTest {
         final List<Slot> slots = new ArrayList<>();
         final List<String> passwordFile =
                 new ArrayList<>(List.of("10.0.0.9:*:*:repl:other", "*:5432:replication:repl:a\\:b"));
-        final ObjectNode tags = JsonNodeFactory.instance.objectNode(); final ObjectNode dynamic = JsonNodeFactory.instance.objectNode(); final TreeMap<String, String> variables = new TreeMap<>(); String upstream = "10.0.0.1";
-boolean standby;
+        final ObjectNode tags = JsonNodeFactory.instance.objectNode();
+        final ObjectNode dynamic = JsonNodeFactory.instance.objectNode();
+        final TreeMap<String, String> variables = new TreeMap<>();
+        String upstream = "10.0.0.1";
+        boolean standby;
         Role role = new Role("repl", false, true, Optional.empty());
         String hba = "host all all 10.0.0.0/8 md5\n";
         Optional<Patroni> patroni = Optional.empty();
@@ -76,7 +79,14 @@ boolean standby;
                     "repl",
                     Optional.of(new Secret("of patroni")),
                     "postgres",
-                    Optional.empty(), tags, List.of(), dynamic, List.of(members), List.of(), Optional.of(new HostSurvey.Carried(variables, Optional.empty(), Optional.empty())), Optional.empty()));
+                    Optional.empty(),
+                    tags,
+                    List.of(),
+                    dynamic,
+                    List.of(members),
+                    List.of(),
+                    Optional.of(new HostSurvey.Carried(variables, Optional.empty(), Optional.empty())),
+                    Optional.empty()));
         }
 
         HostSurvey survey() {
@@ -93,9 +103,17 @@ boolean standby;
                     slots,
                     List.of(role),
                     Optional.of(upstream).filter(_ -> standby),
-                    Optional.of("repl").filter(_ -> standby), Optional.of(5432), Optional.empty());
+                    Optional.of("repl").filter(_ -> standby),
+                    Optional.of(5432),
+                    Optional.empty());
             return new HostSurvey(
-                    CLUSTER.instance(seq), new NodeAddress("10.0.0." + seq), server, patroni, List.of(), passwordFile, Optional.empty());
+                    CLUSTER.instance(seq),
+                    new NodeAddress("10.0.0." + seq),
+                    server,
+                    patroni,
+                    List.of(),
+                    passwordFile,
+                    Optional.empty());
         }
     }
 
@@ -169,50 +187,68 @@ boolean standby;
                 .contains("member c is not in the inventory", "10.0.0.2: Patroni must run on all hosts or on none");
     }
 
-    @Test void membersKeepPatronisNamesCallbacksAndSynchronousMode() {
-primary.underPatroni("node_a"); standby.underPatroni("node_b");
-primary.dynamic.put("synchronous_mode", "quorum");
-standby.variables.putAll(Map.of("pg_callback_on_start", "/bin/echo 'a b'", "pg_callback_on_stop", "relative"));
-standby.tags.put("nosync", false).put("version", "17");
+    @Test
+    void membersKeepPatronisNamesCallbacksAndSynchronousMode() {
+        primary.underPatroni("node_a");
+        standby.underPatroni("node_b");
+        primary.dynamic.put("synchronous_mode", "quorum");
+        standby.variables.putAll(Map.of("pg_callback_on_start", "/bin/echo 'a b'", "pg_callback_on_stop", "relative"));
+        standby.tags.put("nosync", false).put("version", "17");
 
-var settings = spec().instances().getLast().settingsIn(spec().settings());
-assertThat(MemberNames.of(settings).declared().values()).containsExactly("node_a", "node_b");
-assertThat(settings.value(NamedSetting.SYNC_STRICT)).contains(false);
-assertThat(settings.value(NamedSetting.SYNC_NODE_COUNT)).contains(1);
-assertThat(settings.value(NamedSetting.ON_START)).contains(List.of("/bin/echo", "a b"));
-assertThat(settings.inside().privileges()).isEmpty();
-assertThat(inventory()).contains("pg_callback_on_stop cannot have the value", "version: \"17\"").doesNotContain("nosync", "renamed", "becomes strict"); }
+        var settings = spec().instances().getLast().settingsIn(spec().settings());
+        assertThat(MemberNames.of(settings).declared().values()).containsExactly("node_a", "node_b");
+        assertThat(settings.value(NamedSetting.SYNC_STRICT)).contains(false);
+        assertThat(settings.value(NamedSetting.SYNC_NODE_COUNT)).contains(1);
+        assertThat(settings.value(NamedSetting.ON_START)).contains(List.of("/bin/echo", "a b"));
+        assertThat(settings.inside().privileges()).isEmpty();
+        assertThat(inventory())
+                .contains("pg_callback_on_stop cannot have the value", "version: \"17\"")
+                .doesNotContain("nosync", "renamed", "becomes strict");
+    }
 
-@Test void replicationKeepsItsTls() {
-List.of(primary, standby).forEach(server -> server.current.put("ssl", "on"));
-primary.hba = "hostssl replication repl 10.0.0.0/8 md5\n";
-assertThat(spec().settings().value(NamedSetting.REPLICATION_SSLMODE)).contains(SslMode.REQUIRE);
+    @Test
+    void replicationKeepsItsTls() {
+        List.of(primary, standby).forEach(server -> server.current.put("ssl", "on"));
+        primary.hba = "hostssl replication repl 10.0.0.0/8 md5\n";
+        assertThat(spec().settings().value(NamedSetting.REPLICATION_SSLMODE)).contains(SslMode.REQUIRE);
 
-standby.current.put("primary_conninfo", "sslmode=verify-full sslrootcert=/etc/ca.crt");
-assertThat(inventory()).contains("pg_replication_sslmode: \"verify-full\"", "/etc/ca.crt");
-assertThat(obstacles(spec())).isEmpty();
-standby.upstream = "db1.example.com";
-assertThat(obstacles(spec())).anyMatch(why -> why.contains("verifies its upstream by host name")); }
+        standby.current.put("primary_conninfo", "sslmode=verify-full sslrootcert=/etc/ca.crt");
+        assertThat(inventory()).contains("pg_replication_sslmode: \"verify-full\"", "/etc/ca.crt");
+        assertThat(obstacles(spec())).isEmpty();
+        standby.upstream = "db1.example.com";
+        assertThat(obstacles(spec())).anyMatch(why -> why.contains("verifies its upstream by host name"));
+    }
 
-@Test void logicalReplicationWaitsForTheNewSlots() {
-var before = spec();
-standby.current.put("primary_slot_name", "old");
-for (var server : List.of(primary, standby)) { server.current.put("synchronized_standby_slots", "old, older"); server.configured.put("synchronized_standby_slots", "old, older"); }
+    @Test
+    void logicalReplicationWaitsForTheNewSlots() {
+        var before = spec();
+        standby.current.put("primary_slot_name", "old");
+        for (var server : List.of(primary, standby)) {
+            server.current.put("synchronized_standby_slots", "old, older");
+            server.configured.put("synchronized_standby_slots", "old, older");
+        }
 
-assertThat(obstacles(before)).anyMatch(why -> why.contains("declare it as 'pg_old_2, older'"));
-assertThat(spec().settings().parameters()).containsEntry("synchronized_standby_slots", "pg_old_2, older");
-assertThat(obstacles(spec())).isEmpty(); }
+        assertThat(obstacles(before)).anyMatch(why -> why.contains("declare it as 'pg_old_2, older'"));
+        assertThat(spec().settings().parameters()).containsEntry("synchronized_standby_slots", "pg_old_2, older");
+        assertThat(obstacles(spec())).isEmpty();
+    }
 
-@Test void aStandbyClusterKeepsItsUpstreamAndTheSlotThere() {
-var before = spec();
-primary.standby = true; primary.upstream = "10.1.0.1"; primary.current.put("primary_slot_name", "site_b");
+    @Test
+    void aStandbyClusterKeepsItsUpstreamAndTheSlotThere() {
+        var before = spec();
+        primary.standby = true;
+        primary.upstream = "10.1.0.1";
+        primary.current.put("primary_slot_name", "site_b");
 
-assertThat(obstacles(before)).singleElement().asString().contains("must have pg_upstream");
-assertThat(inventory()).contains("pg_upstream: \"10.1.0.1:5432\"", "pg_upstream_slot: \"site_b\"").doesNotContain("replicatefrom");
-assertThat(obstacles(spec())).isEmpty();
-assertThat(survey().formerSlots()).isEmpty(); }
+        assertThat(obstacles(before)).singleElement().asString().contains("must have pg_upstream");
+        assertThat(inventory())
+                .contains("pg_upstream: \"10.1.0.1:5432\"", "pg_upstream_slot: \"site_b\"")
+                .doesNotContain("replicatefrom");
+        assertThat(obstacles(spec())).isEmpty();
+        assertThat(survey().formerSlots()).isEmpty();
+    }
 
-@Test
+    @Test
     void twoPrimariesAreRefused() {
         standby.standby = false;
 
@@ -241,7 +277,10 @@ assertThat(survey().formerSlots()).isEmpty(); }
     }
 
     private String inventory() {
-        return SurveyedInventory.describe(survey(), Optional.of(CLUSTER).filter(_ -> primary.patroni.isEmpty()), SurveyedInventory.Etcd.OF_PATRONI)
+        return SurveyedInventory.describe(
+                        survey(),
+                        Optional.of(CLUSTER).filter(_ -> primary.patroni.isEmpty()),
+                        SurveyedInventory.Etcd.OF_PATRONI)
                 .inventory();
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.decider;
 
-import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.agent.Input;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.DeciderKeys;
@@ -13,6 +12,7 @@ import io.matriarch.lease.WatchRule;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,8 +62,10 @@ public final class DeciderLoop {
         self = config.instance();
         keys = new DeciderKeys(LeaderKeys.of(config.settings().namespace(), self.cluster()));
         protocol = new DeciderProtocol(
-                keys, config.members().stream().map(Member::instance).sorted().toList(), MemberNames.of(config.settings())::nameOf);
-link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
+                keys,
+                config.members().stream().map(Member::instance).sorted().toList(),
+                MemberNames.of(config.settings())::nameOf);
+        link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
         watch = host.etcd().watch(List.of(keys.decider(), keys.orders()), () -> host.execute(this::nudge));
     }
 
@@ -134,7 +136,11 @@ link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
                 .map(state -> List.copyOf(state.instances().keySet()))
                 .orElse(protocol.members());
         if (!members.equals(protocol.members())) {
-            protocol = new DeciderProtocol(keys, members, id -> MemberNames.of(view.state().orElseThrow().settingsOf(id), id).nameOf(id));
+            protocol = new DeciderProtocol(
+                    keys,
+                    members,
+                    id -> MemberNames.of(view.state().orElseThrow().settingsOf(id), id)
+                            .nameOf(id));
             look(protocol.read());
             return;
         }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
@@ -9,6 +8,7 @@ import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PrivateNetworks;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -88,9 +88,12 @@ public record AccessRules(
                 settings.cluster().inside().access().orElse(AccessSpec.NONE),
                 Standing.of(self, primary),
                 settings.members().stream()
-                        .filter(member -> settings.cluster().declared(NamedSetting.REPLICATION_SSLMODE).isPresent() || settings.tls()
-                                .filter(tls -> tls.demands(settings.instance(), member.instance()))
-                                .isPresent())
+                        .filter(member -> settings.cluster()
+                                        .declared(NamedSetting.REPLICATION_SSLMODE)
+                                        .isPresent()
+                                || settings.tls()
+                                        .filter(tls -> tls.demands(settings.instance(), member.instance()))
+                                        .isPresent())
                         .map(Member::address)
                         .toList());
     }

@@ -46,14 +46,23 @@ public final class AdoptedServer implements AutoCloseable {
         }
         server.certify();
         InheritedConfiguration.of(home).orElseThrow().copyInto(home.data(), files);
-        if (primary) { check(ask(connection -> SqlStep.execute(connection, Convergence.forMembers(connection, settings)))); } }
+        if (primary) {
+            check(ask(connection -> SqlStep.execute(connection, Convergence.forMembers(connection, settings))));
+        }
+    }
 
-/** The leader of a standby cluster gets the slots that its standbys are going to use. */
-public void createSlots() throws IOException { check(ask(connection -> SqlStep.execute(connection, Convergence.forSlots(connection, settings, false)))); }
+    /** The leader of a standby cluster gets the slots that its standbys are going to use. */
+    public void createSlots() throws IOException {
+        check(ask(connection -> SqlStep.execute(connection, Convergence.forSlots(connection, settings, false))));
+    }
 
-private static void check(List<Shortfall> failures) throws IOException { if (!failures.isEmpty()) { throw new IOException("cannot create " + failures.getFirst().sentence()); } }
+    private static void check(List<Shortfall> failures) throws IOException {
+        if (!failures.isEmpty()) {
+            throw new IOException("cannot create " + failures.getFirst().sentence());
+        }
+    }
 
-public boolean isRunning() {
+    public boolean isRunning() {
         return server.adopt();
     }
 

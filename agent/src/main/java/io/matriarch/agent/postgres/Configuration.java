@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
@@ -12,6 +11,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.FixedParameters;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Units;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -435,7 +435,11 @@ record Configuration(
                                 + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
                 if (settings.isMember(upstream)) {
                     values.put("primary_slot_name", settings.instance().slotName());
-                } else { settings.cluster().value(NamedSetting.UPSTREAM_SLOT).ifPresent(slot -> values.put("primary_slot_name", slot)); }
+                } else {
+                    settings.cluster()
+                            .value(NamedSetting.UPSTREAM_SLOT)
+                            .ifPresent(slot -> values.put("primary_slot_name", slot));
+                }
                 beLate(values);
             }
         }
@@ -469,7 +473,10 @@ record Configuration(
         values.add("tcp_user_timeout=8000 gssencmode=disable");
         // An adopted cluster may have certificates of its own.
         values.add(
-                inherited.isPresent() && settings.tls().isEmpty() && settings.isMember(upstream) && !tls().towards(upstream).mode().isEncrypted()
+                inherited.isPresent()
+                                && settings.tls().isEmpty()
+                                && settings.isMember(upstream)
+                                && !tls().towards(upstream).mode().isEncrypted()
                         ? "sslmode=prefer"
                         : tls().conninfo(upstream));
         return String.join(" ", values);

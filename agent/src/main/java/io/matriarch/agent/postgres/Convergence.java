@@ -106,8 +106,7 @@ final class Convergence {
         return failures;
     }
 
-    static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary)
-            throws SQLException {
+    static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary) throws SQLException {
         return SlotConvergence.plan(
                 settings.instance(),
                 settings.members(),

@@ -120,8 +120,15 @@ record ServerTls(ServerSettings settings, Path secrets) {
         if (settings.isMember(server)) {
             var member = InstanceId.parse(server.instance());
             var issued = settings.tls().map(tls -> tls.towards(member)).orElse(SslMode.DISABLE);
-var ownRoots = settings.cluster().value(NamedSetting.REPLICATION_SSLROOTCERT).map(Path::of).orElseGet(this::roots);
-return settings.cluster().value(NamedSetting.REPLICATION_SSLMODE).filter(_ -> !issued.verifies()).map(declared -> client(declared, ownRoots)).orElseGet(() -> client(issued, roots()));
+            var ownRoots = settings.cluster()
+                    .value(NamedSetting.REPLICATION_SSLROOTCERT)
+                    .map(Path::of)
+                    .orElseGet(this::roots);
+            return settings.cluster()
+                    .value(NamedSetting.REPLICATION_SSLMODE)
+                    .filter(_ -> !issued.verifies())
+                    .map(declared -> client(declared, ownRoots))
+                    .orElseGet(() -> client(issued, roots()));
         }
         var cluster = settings.cluster();
         return client(

@@ -1,7 +1,7 @@
 package io.matriarch.agent.rest;
 
-import java.util.Collections;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,18 +45,22 @@ record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
 
     /** Empty if that check was not recorded or the answers have expired. */
     Optional<Answer> to(String path, SortedMap<String, String> query, long nowNanos) {
-        return Optional.ofNullable(statuses.get(key(path, query))).or(() -> combined(path, query))
+        return Optional.ofNullable(statuses.get(key(path, query)))
+                .or(() -> combined(path, query))
                 .filter(_ -> nowNanos - untilNanos < 0)
                 .map(status -> Answer.text(status, ""));
     }
 
     /** For another load balancer's filters: each tag must have passed by itself, and the lag is not known. */
-private Optional<Integer> combined(String path, SortedMap<String, String> query) {
-var hasTags = query.entrySet().stream().filter(filter -> filter.getKey().startsWith("tag_")).allMatch(tag -> passed(key(path, new TreeMap<>(Collections.singletonMap(tag.getKey(), tag.getValue())))));
-return Optional.ofNullable(statuses.get(path)).filter(_ -> hasTags);
-}
+    private Optional<Integer> combined(String path, SortedMap<String, String> query) {
+        var hasTags = query.entrySet().stream()
+                .filter(filter -> filter.getKey().startsWith("tag_"))
+                .allMatch(tag ->
+                        passed(key(path, new TreeMap<>(Collections.singletonMap(tag.getKey(), tag.getValue())))));
+        return Optional.ofNullable(statuses.get(path)).filter(_ -> hasTags);
+    }
 
-/** Whether the new agent has seen its server and, where that still has the leader's role, has confirmed the lease. */
+    /** Whether the new agent has seen its server and, where that still has the leader's role, has confirmed the lease. */
     boolean areSupersededBy(Snapshot seen) {
         if (seen.server().state() == ServerState.UNKNOWN) {
             return false;

@@ -1,13 +1,10 @@
 package io.matriarch.agent.rest;
 
-import javax.net.ssl.HttpsURLConnection;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.agent.patroni.PatroniKeys;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.service.ServiceMembers;
@@ -19,6 +16,8 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,15 +85,30 @@ public final class RestHandover {
         var ofServices = config.settings().around().services().stream()
                 .map(ServiceSpec::check)
                 .flatMap(check -> Stream.of(check, ServiceMembers.POOLED + check));
-        var ofTags = PatroniKeys.tags(config).properties().stream().flatMap(tag -> Stream.of("/replica", "/read-only", "/sync", "/async").map(path -> "%s?tag_%s=%s".formatted(path, tag.getKey(), URLEncoder.encode(tag.getValue().asText(), StandardCharsets.UTF_8))));
-var checks = Stream.of(CHECKS.stream(), ofServices, ofTags).flatMap(some -> some).distinct().toList();
+        var ofTags = PatroniKeys.tags(config).properties().stream()
+                .flatMap(tag -> Stream.of("/replica", "/read-only", "/sync", "/async")
+                        .map(path -> "%s?tag_%s=%s"
+                                .formatted(
+                                        path,
+                                        tag.getKey(),
+                                        URLEncoder.encode(tag.getValue().asText(), StandardCharsets.UTF_8))));
+        var checks = Stream.of(CHECKS.stream(), ofServices, ofTags)
+                .flatMap(some -> some)
+                .distinct()
+                .toList();
         warmUp(address.getAddress());
         var https = new Https(config);
         if (https.isServed()) {
             HttpsListener.warmUp(https);
         }
         var latest = ticker.nanos() + config.lease().ttl().toNanos();
-        var previous = PreviousAnswers.of(ask(config.settings().declared(NamedSetting.REST_CERTFILE).isPresent() ? "https" : "http", address, checks), latest, writeDeadlineNanos.get());
+        var previous = PreviousAnswers.of(
+                ask(
+                        config.settings().declared(NamedSetting.REST_CERTFILE).isPresent() ? "https" : "http",
+                        address,
+                        checks),
+                latest,
+                writeDeadlineNanos.get());
         return new RestHandover(RestServer.addressOf(config), RestServer.unbound(previous, https, ticker));
     }
 
@@ -115,7 +130,8 @@ var checks = Stream.of(CHECKS.stream(), ofServices, ofTags).flatMap(some -> some
     /** Stops at the first request that fails. */
     private static SortedMap<String, Integer> ask(String scheme, InetSocketAddress agent, List<String> checks) {
         var host = agent.getAddress().getHostAddress();
-        var origin = (agent.getAddress() instanceof Inet6Address ? "%s://[%s]:%d" : "%s://%s:%d").formatted(scheme, host, agent.getPort());
+        var origin = (agent.getAddress() instanceof Inet6Address ? "%s://[%s]:%d" : "%s://%s:%d")
+                .formatted(scheme, host, agent.getPort());
         var statuses = new TreeMap<String, Integer>();
         for (var check : checks.stream().filter(path -> path.startsWith("/")).toList()) {
             try {
@@ -134,8 +150,10 @@ var checks = Stream.of(CHECKS.stream(), ofServices, ofTags).flatMap(some -> some
     private static int status(URI uri) throws IOException {
         var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         try {
-            if (connection instanceof HttpsURLConnection tls) { Https.skipVerification(tls); }
-connection.setRequestMethod("OPTIONS");
+            if (connection instanceof HttpsURLConnection tls) {
+                Https.skipVerification(tls);
+            }
+            connection.setRequestMethod("OPTIONS");
             connection.setRequestProperty("Connection", "close");
             connection.setInstanceFollowRedirects(false);
             connection.setConnectTimeout((int) TIMEOUT.toMillis());

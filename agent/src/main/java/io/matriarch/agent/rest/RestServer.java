@@ -1,11 +1,11 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.spec.NamedSetting;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,7 +32,7 @@ public final class RestServer implements AutoCloseable {
     private static final int NO_CONTENT_LENGTH = -1;
 
     private static final Answer DENIED = Answer.text(403, "Access is denied");
-private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
+    private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
 
     /** The server that {@link RestHandover} has bound for the agent of this process, until that agent has started. */
     private static final AtomicReference<RestServer> BOUND_AHEAD = new AtomicReference<>();
@@ -43,18 +43,18 @@ private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
     private final Optional<Https> https;
 
     private volatile Optional<HttpsListener> listener = Optional.empty();
-    
-/** A socket reports the wildcard address in another form. */
-private volatile Optional<InetSocketAddress> requested = Optional.empty();
 
-private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    /** A socket reports the wildcard address in another form. */
+    private volatile Optional<InetSocketAddress> requested = Optional.empty();
+
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private volatile BiFunction<String, SortedMap<String, String>, Answer> answers = (_, _) -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
     private volatile Function<WriteApi.Call, Answer> writes = _ -> WriteApi.DISABLED;
 
     private volatile Supplier<Optional<Snapshot>> snapshots = Optional::empty;
 
-private RestServer(HttpServer server, Optional<Https> https) {
+    private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
         this.https = https;
         server.setExecutor(threads);
@@ -75,9 +75,15 @@ private RestServer(HttpServer server, Optional<Https> https) {
     }
 
     /** Where the REST port listens. */
-public static InetSocketAddress addressOf(AgentConfig config) { var settings = config.settings(); return new InetSocketAddress(InetAddress.ofLiteral(settings.value(NamedSetting.REST_LISTEN).orElse(config.address().value())), settings.restPort()); }
+    public static InetSocketAddress addressOf(AgentConfig config) {
+        var settings = config.settings();
+        return new InetSocketAddress(
+                InetAddress.ofLiteral(settings.value(NamedSetting.REST_LISTEN)
+                        .orElse(config.address().value())),
+                settings.restPort());
+    }
 
-/** The same, with HTTPS if {@code https} serves it now. */
+    /** The same, with HTTPS if {@code https} serves it now. */
     public static RestServer start(
             InetSocketAddress wanted,
             Https https,
@@ -95,11 +101,10 @@ public static InetSocketAddress addressOf(AgentConfig config) { var settings = c
             Inquiry inquiry,
             Ticker ticker)
             throws IOException {
-        var ahead = Optional.ofNullable(BOUND_AHEAD.get())
-                .filter(rest -> rest.requested.equals(Optional.of(wanted)));
+        var ahead = Optional.ofNullable(BOUND_AHEAD.get()).filter(rest -> rest.requested.equals(Optional.of(wanted)));
         var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
         rest.snapshots = snapshots;
-rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
+        rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
         if (ahead.isPresent()) {
             https.ifPresent(own -> rest.listener.ifPresent(open -> open.continueWith(own)));
             BOUND_AHEAD.set(null);
@@ -185,7 +190,7 @@ rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, tic
         }
         server.start();
         requested = Optional.of(address);
-BOUND_AHEAD.set(this);
+        BOUND_AHEAD.set(this);
         return true;
     }
 
@@ -239,9 +244,12 @@ BOUND_AHEAD.set(this);
         var headers = exchange.getRequestHeaders();
         var peer = exchange.getRemoteAddress();
         var client = listener.flatMap(relay -> relay.clientBehind(peer)).orElse(peer.getAddress());
-var allowlist = snapshots.get().flatMap(seen -> seen.config().settings().value(NamedSetting.REST_ALLOWLIST));
-if (allowlist.filter(allowed -> !allowed.contains(client.getAddress())).isPresent()) { send(exchange, DENIED, true); return; }
-var answer = writes.apply(new WriteApi.Call(
+        var allowlist = snapshots.get().flatMap(seen -> seen.config().settings().value(NamedSetting.REST_ALLOWLIST));
+        if (allowlist.filter(allowed -> !allowed.contains(client.getAddress())).isPresent()) {
+            send(exchange, DENIED, true);
+            return;
+        }
+        var answer = writes.apply(new WriteApi.Call(
                 exchange.getRequestMethod(),
                 String.valueOf(exchange.getRequestURI().getPath()),
                 Optional.ofNullable(headers.getFirst("Authorization")),

@@ -1,6 +1,5 @@
 package io.matriarch.agent.tls;
 
-import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -52,13 +52,25 @@ final class Handshake {
         }
     }
 
-private static List<X509Certificate> chain(Socket socket, InetSocketAddress server) throws IOException {
-try (var tls = (SSLSocket) unverified().createSocket(socket, server.getHostString(), server.getPort(), false)) { tls.startHandshake(); return Arrays.stream(tls.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList(); } }
+    private static List<X509Certificate> chain(Socket socket, InetSocketAddress server) throws IOException {
+        try (var tls = (SSLSocket) unverified().createSocket(socket, server.getHostString(), server.getPort(), false)) {
+            tls.startHandshake();
+            return Arrays.stream(tls.getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        }
+    }
 
-/** Of a new context: a resumed session would show the certificate of an earlier one. */
-static SSLSocketFactory unverified() throws IOException {
-try { var context = SSLContext.getInstance("TLS"); context.init(null, new TrustManager[] {new AnyServer()}, null); return context.getSocketFactory(); }
-catch (GeneralSecurityException missing) { throw new IOException("this Java runtime has no TLS", missing); } }
+    /** Of a new context: a resumed session would show the certificate of an earlier one. */
+    static SSLSocketFactory unverified() throws IOException {
+        try {
+            var context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new AnyServer()}, null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException missing) {
+            throw new IOException("this Java runtime has no TLS", missing);
+        }
+    }
 
     private static final class AnyServer implements X509TrustManager {
         @Override

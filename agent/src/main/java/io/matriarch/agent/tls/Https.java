@@ -1,28 +1,24 @@
 package io.matriarch.agent.tls;
 
-import java.util.stream.Collectors;
-import java.nio.file.Files;
-import javax.net.ssl.HttpsURLConnection;
-import java.util.List;
-import io.matriarch.protocol.spec.NamedSetting;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import io.matriarch.pem.internal.PrivateKeys;
-import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.TlsConfig.Certificate;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.Objects;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -36,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class Https {
 
     private static final int SESSIONS = 256;
-private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
 
     /** The key store exists in memory only. */
     private static final char[] NO_PASSWORD = {};
@@ -45,7 +42,7 @@ private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICA
 
     private volatile AgentConfig config;
     private volatile @Nullable Certificate certificate;
-private volatile boolean served;
+    private volatile boolean served;
     private @Nullable Loaded loaded;
 
     public Https(AgentConfig config) {
@@ -54,19 +51,27 @@ private volatile boolean served;
     }
 
     static boolean isWantedBy(AgentConfig config) {
-        return isIssued(config) || config.settings().declared(NamedSetting.REST_CERTFILE).isPresent(); }
+        return isIssued(config)
+                || config.settings().declared(NamedSetting.REST_CERTFILE).isPresent();
+    }
 
-private static boolean isIssued(AgentConfig config) { return config.settings().usesHttps() && config.tls().isPresent(); }
+    private static boolean isIssued(AgentConfig config) {
+        return config.settings().usesHttps() && config.tls().isPresent();
+    }
 
-/** For reading from a REST port what is no secret and proves nothing. */
-public static void skipVerification(HttpsURLConnection connection) throws IOException { connection.setSSLSocketFactory(Handshake.unverified()); connection.setHostnameVerifier((_, _) -> true); }
+    /** For reading from a REST port what is no secret and proves nothing. */
+    public static void skipVerification(HttpsURLConnection connection) throws IOException {
+        connection.setSSLSocketFactory(Handshake.unverified());
+        connection.setHostnameVerifier((_, _) -> true);
+    }
 
     /** Whether HTTPS begins with this configuration; the port has to be opened again then. */
     public boolean begin(AgentConfig next) {
         if (isServed() || !isWantedBy(next)) {
             return false;
         }
-        served = true; consider(next);
+        served = true;
+        consider(next);
         return true;
     }
 
@@ -95,28 +100,48 @@ public static void skipVerification(HttpsURLConnection connection) throws IOExce
                         member -> member.equals(client) || (member.isLoopbackAddress() && client.isLoopbackAddress()));
     }
 
-/** The user's files are read for each handshake. While they are unusable, as in the middle of a renewal, the last certificate stays. */
-synchronized SSLSocketFactory sockets() throws IOException {
-var known = loaded;
-try {
-var wanted = wanted();
-if (known == null || !known.certificate().equals(wanted)) { known = new Loaded(wanted, sockets(wanted)); loaded = known; }
-} catch (IOException unusable) { if (known == null) { throw unusable; } }
-return known.sockets();
-}
+    /** The user's files are read for each handshake. While they are unusable, as in the middle of a renewal, the last certificate stays. */
+    synchronized SSLSocketFactory sockets() throws IOException {
+        var known = loaded;
+        try {
+            var wanted = wanted();
+            if (known == null || !known.certificate().equals(wanted)) {
+                known = new Loaded(wanted, sockets(wanted));
+                loaded = known;
+            }
+        } catch (IOException unusable) {
+            if (known == null) {
+                throw unusable;
+            }
+        }
+        return known.sockets();
+    }
 
-private Certificate wanted() throws IOException {
-var settings = config.settings();
-var own = settings.value(NamedSetting.REST_CERTFILE).filter(_ -> !isIssued(config));
-if (own.isEmpty()) { return Optional.ofNullable(certificate).orElseThrow(() -> new IOException("there is no certificate")); }
-var chain = CERTIFICATE.matcher(read(own.get())).results().map(block -> block.group() + "\n").collect(Collectors.joining());
-return new Certificate(chain, new Secret(read(settings.value(NamedSetting.REST_KEYFILE).orElse(own.get()))), List.of(), "");
-}
+    private Certificate wanted() throws IOException {
+        var settings = config.settings();
+        var own = settings.value(NamedSetting.REST_CERTFILE).filter(_ -> !isIssued(config));
+        if (own.isEmpty()) {
+            return Optional.ofNullable(certificate).orElseThrow(() -> new IOException("there is no certificate"));
+        }
+        var chain = CERTIFICATE
+                .matcher(read(own.get()))
+                .results()
+                .map(block -> block.group() + "\n")
+                .collect(Collectors.joining());
+        return new Certificate(
+                chain, new Secret(read(settings.value(NamedSetting.REST_KEYFILE).orElse(own.get()))), List.of(), "");
+    }
 
-private static String read(String file) throws IOException { return Files.readString(Path.of(file), StandardCharsets.ISO_8859_1); }
+    private static String read(String file) throws IOException {
+        return Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
+    }
 
-/** @throws IOException if HTTPS is to be served and cannot be */
-public void check() throws IOException { if (isServed()) { sockets(); } }
+    /** @throws IOException if HTTPS is to be served and cannot be */
+    public void check() throws IOException {
+        if (isServed()) {
+            sockets();
+        }
+    }
 
     private static SSLSocketFactory sockets(Certificate certificate) throws IOException {
         try {
@@ -125,7 +150,7 @@ public void check() throws IOException { if (isServed()) { sockets(); } }
                             new ByteArrayInputStream(certificate.chainPem().getBytes(StandardCharsets.US_ASCII)))
                     .toArray(java.security.cert.Certificate[]::new);
             var key = PrivateKeys.read(certificate.keyPem());
-// Not PKCS #12, whose key derivation takes a new JVM longer than a health check waits.
+            // Not PKCS #12, whose key derivation takes a new JVM longer than a health check waits.
             var store = KeyStore.getInstance("JKS");
             store.load(null, null);
             store.setKeyEntry("instance", key, NO_PASSWORD, chain);

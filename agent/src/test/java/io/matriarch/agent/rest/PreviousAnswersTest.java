@@ -33,6 +33,19 @@ class PreviousAnswersTest {
     private static final Optional<Long> NO_LEASE = Optional.empty();
 
     @Test
+    void anotherLoadBalancersFiltersPassIfEachTagHas() {
+        var recorded = new TreeMap<>(OF_STANDBY);
+        recorded.put(PreviousAnswers.key("/replica", RestServer.query("tag_dc=a")), 200);
+        var answers = PreviousAnswers.of(recorded, 100, NO_LEASE);
+
+        assertThat(answers.to("/replica", RestServer.query("lag=100MB&tag_dc=a"), 1)
+                        .map(Answer::status))
+                .contains(200);
+        assertThat(answers.to("/replica", RestServer.query("lag=100MB&tag_dc=b"), 1))
+                .isEmpty();
+    }
+
+    @Test
     void thoseOfAPrimaryEndAtItsWriteDeadline() {
         var answers = PreviousAnswers.of(OF_PRIMARY, 100, Optional.of(70L));
         assertThat(status(answers, "/primary", 69)).contains(200);

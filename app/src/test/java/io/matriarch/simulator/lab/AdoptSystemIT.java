@@ -69,10 +69,7 @@ final class AdoptSystemIT {
         cluster.startPatroni(host -> "db%d.example.com".formatted(host), true, false);
         var inventory = writeInventory("--patroni", "http://%s:8008".formatted(lab.address(2)));
         assertThat(Files.readString(inventory))
-                .contains(
-                        "postgresql.callbacks does not carry over",
-                        "master_start_timeout",
-                        "db1.example.com to 15-main-1")
+                .contains("pg_callback_on_", "master_start_timeout", "patroni_name: \"db1.example.com\"")
                 .contains("log_min_duration_statement: \"4321\"", "host replication repl", "rack: \"r2\"")
                 .doesNotContain("secret");
         var before = cluster.fingerprint(HOSTS);
@@ -278,7 +275,7 @@ final class AdoptSystemIT {
                 .map(host -> cluster.ask(host, "select pg_postmaster_start_time()"))
                 .toList();
 
-        writing("release to Patroni", List.of(direct("releasing", primary)), release);
+        writingThroughBalancer("release to Patroni", release);
 
         assertThat(HOSTS.stream().map(host -> cluster.ask(host, "select pg_postmaster_start_time()")))
                 .isEqualTo(starts);

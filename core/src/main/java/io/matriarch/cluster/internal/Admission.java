@@ -97,8 +97,10 @@ public enum Admission {
         };
     }
 
-    private static Admission duringBackup(Requested requested, boolean there) { return switch (requested) { case HANDS_OFF, ROLLING_RESTART, DUE -> BUSY;
-case RELEASE -> SUPERSEDES;
+    private static Admission duringBackup(Requested requested, boolean there) {
+        return switch (requested) {
+            case HANDS_OFF, ROLLING_RESTART, DUE -> BUSY;
+            case RELEASE -> SUPERSEDES;
             case UPGRADE -> NOT_READY;
             case BACKUP, RESTORE -> there ? BUSY : ALLOWED;
             case JOB -> ALLOWED;

@@ -436,12 +436,16 @@ public record ClusterSettings(
     }
 
     /** Whether the REST port serves HTTPS, with an issued certificate or the user's own. */
-public boolean servesHttps() { return usesHttps() || declared(NamedSetting.REST_CERTFILE).isPresent(); }
+    public boolean servesHttps() {
+        return usesHttps() || declared(NamedSetting.REST_CERTFILE).isPresent();
+    }
 
-/** Whether the cluster has an etcd and credentials of its own ({@code pg_etcd_external}). */
-public boolean usesExternalEtcd() { return value(NamedSetting.ETCD_EXTERNAL).orElse(false); }
+    /** Whether the cluster has an etcd and credentials of its own ({@code pg_etcd_external}). */
+    public boolean usesExternalEtcd() {
+        return value(NamedSetting.ETCD_EXTERNAL).orElse(false);
+    }
 
-/** Whether the agents' REST port serves HTTPS with issued certificates. */
+    /** Whether the agents' REST port serves HTTPS with issued certificates. */
     public boolean usesHttps() {
         return value(NamedSetting.REST_TLS).orElse(false);
     }

@@ -61,11 +61,21 @@ public record NamedSetting<T>(
             CrossZoneSync.RULE,
             CrossZoneSync::of);
 
-    public static final NamedSetting<Boolean> SYNC_STRICT = declare("pg_sync_strict", "true", "In quorum mode, whether commits wait while no synchronous standby is left.", "true or false", NamedSetting::flag);
+    public static final NamedSetting<Boolean> SYNC_STRICT = declare(
+            "pg_sync_strict",
+            "true",
+            "In quorum mode, whether commits wait while no synchronous standby is left.",
+            "true or false",
+            NamedSetting::flag);
 
-public static final NamedSetting<Integer> SYNC_NODE_COUNT = declare("pg_sync_node_count", "", "In quorum mode, how many standbys acknowledge each commit; by default half of them, rounded up.", "an integer from 1 to 99", text -> matching("[1-9]\\d?").apply(text).map(Integer::parseInt));
+    public static final NamedSetting<Integer> SYNC_NODE_COUNT = declare(
+            "pg_sync_node_count",
+            "",
+            "In quorum mode, how many standbys acknowledge each commit; by default half of them, rounded up.",
+            "an integer from 1 to 99",
+            text -> matching("[1-9]\\d?").apply(text).map(Integer::parseInt));
 
-public static final NamedSetting<String> PREFERRED_ZONE = declare(
+    public static final NamedSetting<String> PREFERRED_ZONE = declare(
             "pg_preferred_zone",
             "",
             "The `zone` whose standbys are promoted first.",
@@ -153,29 +163,84 @@ public static final NamedSetting<String> PREFERRED_ZONE = declare(
             "a name without spaces, braces or a colon",
             matching("[!-9;-z|~]{1,150}"));
 
-    public static final NamedSetting<Boolean> REST_KEEPS_PASSWORD = declare("patroni_keep_password", "false", "Without `patroni_password`, write requests need the password that the adoption has read from Patroni.", "true or false", NamedSetting::flag);
+    public static final NamedSetting<Boolean> REST_KEEPS_PASSWORD = declare(
+            "patroni_keep_password",
+            "false",
+            "Without `patroni_password`, write requests need the password that the adoption has read from Patroni.",
+            "true or false",
+            NamedSetting::flag);
 
-public static final NamedSetting<Allowlist> REST_ALLOWLIST = declare("patroni_allowlist", "", "Addresses and networks that may send write requests to the REST port, separated by commas; by default all.", "IP addresses or networks separated by commas, such as 10.10.10.10,10.20.0.0/24", Allowlist::parse);
+    public static final NamedSetting<Allowlist> REST_ALLOWLIST = declare(
+            "patroni_allowlist",
+            "",
+            "Addresses and networks that may send write requests to the REST port, separated by commas; by default all.",
+            "IP addresses or networks separated by commas, such as 10.10.10.10,10.20.0.0/24",
+            Allowlist::parse);
 
-public static final NamedSetting<String> REST_LISTEN = declare("patroni_listen", "", "`0.0.0.0` makes the REST port listen on all addresses, from the agent's next start on.", "0.0.0.0", matching("0\\.0\\.0\\.0"));
+    public static final NamedSetting<String> REST_LISTEN = declare(
+            "patroni_listen",
+            "",
+            "`0.0.0.0` makes the REST port listen on all addresses, from the agent's next start on.",
+            "0.0.0.0",
+            matching("0\\.0\\.0\\.0"));
 
-public static final NamedSetting<String> REST_CERTFILE = declare("patroni_certfile", "", "File on the host with your own certificate for HTTPS on the REST port. `patroni_ssl_enabled` takes precedence.", "an absolute path", NamedSetting::path);
+    public static final NamedSetting<String> REST_CERTFILE = declare(
+            "patroni_certfile",
+            "",
+            "File on the host with your own certificate for HTTPS on the REST port. `patroni_ssl_enabled` takes precedence.",
+            "an absolute path",
+            NamedSetting::path);
 
-public static final NamedSetting<String> REST_KEYFILE = declare("patroni_keyfile", "", "File with its private key, if that is not in `patroni_certfile`.", "an absolute path", NamedSetting::path);
+    public static final NamedSetting<String> REST_KEYFILE = declare(
+            "patroni_keyfile",
+            "",
+            "File with its private key, if that is not in `patroni_certfile`.",
+            "an absolute path",
+            NamedSetting::path);
 
-public static final NamedSetting<String> MEMBER_NAME = declare("patroni_name", "", "An instance's name in Patroni's keys and REST API, if not its id; fixed once the instance exists.", "a name of letters, digits and . _ -", matching("\\w[\\w.-]{0,252}"));
+    public static final NamedSetting<String> MEMBER_NAME = declare(
+            "patroni_name",
+            "",
+            "An instance's name in Patroni's keys and REST API, if not its id; fixed once the instance exists.",
+            "a name of letters, digits and . _ -",
+            matching("\\w[\\w.-]{0,252}"));
 
-public static final NamedSetting<Boolean> ETCD_EXTERNAL = declare("pg_etcd_external", "false", "The cluster uses the group `etcd` with credentials of its own, whatever the server is configured with; fixed once it exists.", "true or false", NamedSetting::flag);
+    public static final NamedSetting<Boolean> ETCD_EXTERNAL = declare(
+            "pg_etcd_external",
+            "false",
+            "The cluster uses the group `etcd` with credentials of its own, whatever the server is configured with; fixed once it exists.",
+            "true or false",
+            NamedSetting::flag);
 
-public static final NamedSetting<String> ETCD_USER = declare("pg_etcd_username", "", "The cluster's user in that etcd.", "a name without spaces or braces", matching("[!-z|~]{1,150}"));
+    public static final NamedSetting<String> ETCD_USER = declare(
+            "pg_etcd_username",
+            "",
+            "The cluster's user in that etcd.",
+            "a name without spaces or braces",
+            matching("[!-z|~]{1,150}"));
 
-public static final NamedSetting<SslMode> REPLICATION_SSLMODE = declare("pg_replication_sslmode", "", "`sslmode` towards members that serve certificates of your own.", "require, verify-ca or verify-full", text -> SslMode.of(text).filter(SslMode::isEncrypted));
+    public static final NamedSetting<SslMode> REPLICATION_SSLMODE = declare(
+            "pg_replication_sslmode",
+            "",
+            "`sslmode` towards members that serve certificates of your own.",
+            "require, verify-ca or verify-full",
+            text -> SslMode.of(text).filter(SslMode::isEncrypted));
 
-public static final NamedSetting<String> REPLICATION_SSLROOTCERT = declare("pg_replication_sslrootcert", "", "File on each host with the root certificate that verifies those.", "an absolute path", NamedSetting::path);
+    public static final NamedSetting<String> REPLICATION_SSLROOTCERT = declare(
+            "pg_replication_sslrootcert",
+            "",
+            "File on each host with the root certificate that verifies those.",
+            "an absolute path",
+            NamedSetting::path);
 
-public static final NamedSetting<String> UPSTREAM_SLOT = declare("pg_upstream_slot", "", "An existing replication slot on the upstream of a standby cluster.", "a name of lower-case letters, digits and _", matching("[a-z0-9_]{1,63}"));
+    public static final NamedSetting<String> UPSTREAM_SLOT = declare(
+            "pg_upstream_slot",
+            "",
+            "An existing replication slot on the upstream of a standby cluster.",
+            "a name of lower-case letters, digits and _",
+            matching("[a-z0-9_]{1,63}"));
 
-public static final NamedSetting<SslMode> UPSTREAM_SSLMODE = declare(
+    public static final NamedSetting<SslMode> UPSTREAM_SSLMODE = declare(
             "pg_upstream_sslmode",
             "prefer",
             "`sslmode` of a standby cluster towards its upstream.",
@@ -196,20 +261,48 @@ public static final NamedSetting<SslMode> UPSTREAM_SSLMODE = declare(
             "16 hexadecimal digits",
             matching("[0-9a-f]{16}"));
 
-    public static final NamedSetting<String> MEMBER_NAMES = declare("patroni_names", "", "The `patroni_name` of each instance that has one.", "a list such as pg-test-1=pgnode01,pg-test-2=pgnode02", matching(".+"));
+    public static final NamedSetting<String> MEMBER_NAMES = declare(
+            "patroni_names",
+            "",
+            "The `patroni_name` of each instance that has one.",
+            "a list such as pg-test-1=pgnode01,pg-test-2=pgnode02",
+            matching(".+"));
 
-public static final NamedSetting<String> HOST_NAMES = declare("host_names", "", "The address of each host name in the inventory, as last resolved.", "a list such as db1.example.com=10.10.10.11", matching(".+"));
+    public static final NamedSetting<String> HOST_NAMES = declare(
+            "host_names",
+            "",
+            "The address of each host name in the inventory, as last resolved.",
+            "a list such as db1.example.com=10.10.10.11",
+            matching(".+"));
 
-/** False for one that the orchestrator sets, and that an inventory cannot declare. */
+    /** False for one that the orchestrator sets, and that an inventory cannot declare. */
     public boolean isInventoryKey() {
         return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES).contains(this);
     }
 
     /** Whether all members have the cluster's value, because each has to know what the others do. */
     public boolean isClusterWide() {
-        return List.of(CROSS_ZONE_SYNC, PREFERRED_ZONE, TLS, TLS_NAMES, REST_TLS, REST_USER, SECRETS_REVISION, SYNC_STRICT, SYNC_NODE_COUNT, MEMBER_NAMES, HOST_NAMES, REST_KEEPS_PASSWORD, ETCD_EXTERNAL, ETCD_USER, REPLICATION_SSLMODE, UPSTREAM_SLOT).contains(this); }
+        return List.of(
+                        CROSS_ZONE_SYNC,
+                        PREFERRED_ZONE,
+                        TLS,
+                        TLS_NAMES,
+                        REST_TLS,
+                        REST_USER,
+                        SECRETS_REVISION,
+                        SYNC_STRICT,
+                        SYNC_NODE_COUNT,
+                        MEMBER_NAMES,
+                        HOST_NAMES,
+                        REST_KEEPS_PASSWORD,
+                        ETCD_EXTERNAL,
+                        ETCD_USER,
+                        REPLICATION_SSLMODE,
+                        UPSTREAM_SLOT)
+                .contains(this);
+    }
 
-/** Every one, in the order of the reference. */
+    /** Every one, in the order of the reference. */
     public static List<NamedSetting<?>> all() {
         return Collections.unmodifiableList(DECLARED);
     }

@@ -51,9 +51,14 @@ public record PatroniTags(
     }
 
     /** The tag {@code sync_priority}: standbys with a higher one are preferred as synchronous standbys, and 0 is {@code nosync}. */
-public int syncPriority() { return others.map(all -> all.get("sync_priority")).filter(text -> text.matches("[0-9]{1,4}")).map(Integer::parseInt).orElse(USUAL_PRIORITY); }
+    public int syncPriority() {
+        return others.map(all -> all.get("sync_priority"))
+                .filter(text -> text.matches("[0-9]{1,4}"))
+                .map(Integer::parseInt)
+                .orElse(USUAL_PRIORITY);
+    }
 
-/** Those that are set, for people. */
+    /** Those that are set, for people. */
     public List<String> words() {
         var words = new ArrayList<String>();
         if (nofailover) {

@@ -12,7 +12,9 @@ import java.util.Optional;
 public enum SslMode {
     DISABLE,
     PREFER,
-    REQUIRE, VERIFY_CA, VERIFY_FULL;
+    REQUIRE,
+    VERIFY_CA,
+    VERIFY_FULL;
 
     public static Optional<SslMode> of(String word) {
         return Arrays.stream(values()).filter(mode -> mode.word().equals(word)).findFirst();
@@ -24,8 +26,11 @@ public enum SslMode {
 
     /** Whether a connection is never made without TLS. */
     public boolean isEncrypted() {
-        return this == REQUIRE || verifies(); }
+        return this == REQUIRE || verifies();
+    }
 
-/** Whether it needs a root certificate. */
-public boolean verifies() { return this == VERIFY_CA || this == VERIFY_FULL; }
+    /** Whether it needs a root certificate. */
+    public boolean verifies() {
+        return this == VERIFY_CA || this == VERIFY_FULL;
+    }
 }

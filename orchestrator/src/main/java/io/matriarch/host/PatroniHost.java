@@ -1,0 +1,37 @@
+package io.matriarch.host;
+
+import io.matriarch.ssh.AgentUnit;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a host needs of root before its running Patroni can be adopted. */
+record PatroniHost(NodeLayout layout, HostFacts facts) {
+
+    /** Whether Patroni has the instance's REST port. */
+    boolean runs(HostSpec.Instance instance) {
+        return unit(instance).isPresent() && !facts.has("deployed", layout.home(instance));
+    }
+
+    /** "none" where systemd does not run it. */
+    private Optional<String> unit(HostSpec.Instance instance) {
+        return facts.answer("patroni", String.valueOf(instance.settings().restPort()));
+    }
+
+    /** An adoption stops Patroni for good, and a release starts it again. */
+    Plan plan(HostSpec.Instance instance) {
+        return unit(instance)
+                .filter(unit -> unit.matches("[\\w.@-]+\\.service"))
+                .map(unit -> new AgentUnit.RootFile(
+                        "/etc/sudoers.d/matriarch-patroni-" + instance.id(),
+                        "440",
+                        Stream.of("disable --now", "enable --now", "start")
+                                .map(verb -> "%s ALL=(root) NOPASSWD: /usr/bin/systemctl %s %s\n"
+                                        .formatted(layout.user(), verb, unit))
+                                .collect(Collectors.joining())))
+                .filter(_ -> !facts.has(
+                        "patroni-sudo", String.valueOf(instance.settings().restPort())))
+                .map(file -> Plan.of(new Step.WriteFile(file, true)))
+                .orElse(Plan.NOTHING);
+    }
+}
