@@ -42,8 +42,7 @@ final class OwnPasswords {
     private SortedMap<String, Secret> ofEtcd(HostVariables primary) {
         var secrets = new TreeMap<String, Secret>();
         var isExternal = primary.get(NamedSetting.ETCD_EXTERNAL.key())
-                .flatMap(Value::text)
-                .flatMap(NamedSetting.ETCD_EXTERNAL.parser())
+                .flatMap(reader::bool)
                 .orElse(false);
         for (var key : EtcdSecrets.NAMES) {
             primary.get(key).filter(value -> !TypedReader.isNull(value)).ifPresent(value -> {

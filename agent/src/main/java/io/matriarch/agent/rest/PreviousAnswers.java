@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.protocol.spec.Units;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import java.util.Collections;
 import java.util.Optional;
@@ -15,7 +16,10 @@ import java.util.TreeMap;
  */
 record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
 
-    static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
+    /** In bytes. */
+static final long LAG = 1 << 20;
+
+static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
 
     PreviousAnswers {
         statuses = new TreeMap<>(statuses);
@@ -51,14 +55,10 @@ record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
                 .map(status -> Answer.text(status, ""));
     }
 
-    /** For another load balancer's filters: each tag must have passed by itself, and the lag is not known. */
-    private Optional<Integer> combined(String path, SortedMap<String, String> query) {
-        var hasTags = query.entrySet().stream()
-                .filter(filter -> filter.getKey().startsWith("tag_"))
-                .allMatch(tag ->
-                        passed(key(path, new TreeMap<>(Collections.singletonMap(tag.getKey(), tag.getValue())))));
-        return Optional.ofNullable(statuses.get(path)).filter(_ -> hasTags);
-    }
+/** For another load balancer's filters: each must have passed by itself, and a lag if {@link #LAG} has. */
+private Optional<Integer> combined(String path, SortedMap<String, String> query) {
+var passes = query.entrySet().stream().allMatch(filter -> passed(key(path, new TreeMap<>(Collections.singletonMap(filter.getKey(), filter.getKey().equals("lag") && Units.bytes(filter.getValue()).orElse(0L) >= LAG ? Long.toString(LAG) : filter.getValue())))));
+return Optional.ofNullable(statuses.get(path)).filter(_ -> passes); }
 
     /** Whether the new agent has seen its server and, where that still has the leader's role, has confirmed the lease. */
     boolean areSupersededBy(Snapshot seen) {
