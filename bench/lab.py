@@ -176,7 +176,7 @@ class Lab:
             done = subprocess.run(command, capture_output=True, text=True)
             return (done.stdout or "unknown").splitlines()[0].strip()
 
-        pg_bin = os.environ.get("PG_BIN", "/usr/lib/postgresql/15/bin")
+        pg_bin = postgresql_programs()
         commit = of("git", "-C", str(self.home), "describe", "--always", "--dirty")
         return {
             "Matriarch": f"{of(str(self.home / 'matriarch'), '--version')}, commit {commit}",
@@ -185,6 +185,12 @@ class Lab:
             "PostgreSQL": of(f"{pg_bin}/postgres", "--version"),
             "etcd": of("etcd", "--version"),
         }
+
+
+def postgresql_programs() -> Path:
+    """As in lab/env.sh: PG_BIN, or the oldest PostgreSQL that is installed."""
+    installed = (initdb.parent for initdb in Path("/usr/lib/postgresql").glob("*/bin/initdb"))
+    return Path(os.environ.get("PG_BIN") or min(installed, default=Path("/usr/bin")))
 
 
 def parent_of_postgres(pid: str) -> str | None:

@@ -4,12 +4,13 @@ LAB_PREFIX=${LAB_PREFIX:-lab}                # of the namespaces' names
 LAB_NET=${LAB_NET:-10.10.10}                 # the first three numbers of their addresses
 LAB_HOSTS=${LAB_HOSTS:-1 2 3}                # the database hosts; host I has the address LAB_NET.(10 + I)
 LAB_DIR=${LAB_DIR:-/var/tmp/$LAB_PREFIX}     # all files of all hosts; short, for paths of sockets have to be
-PG_BIN=${PG_BIN:-/usr/lib/postgresql/15/bin} # the PostgreSQL that all systems run
 LAB_PG_PARAMETERS=${LAB_PG_PARAMETERS:-}     # Matriarch and Patroni: PostgreSQL settings, as "name=value name=value"
 LAB_DISK_GB=${LAB_DISK_GB:-}                 # Matriarch: each instance gets its own file system of this size (disk.sh)
 LAB_BACKUP_GB=${LAB_BACKUP_GB:-}             # Matriarch: enables pgBackRest, with a shared repository of this size
 LAB_BACKUP_OPTIONS=${LAB_BACKUP_OPTIONS:-}   # Matriarch: more options of that repository, as "name: value, name: value"
 LAB_SUPERUSER=${LAB_SUPERUSER:-false}        # Matriarch: whether the role "test" is a superuser
+# The PostgreSQL that all systems run; by default the oldest that is installed.
+PG_BIN=${PG_BIN:-$(dirname "$(printf '%s\n' /usr/lib/postgresql/*/bin/initdb | sort -V | sed -n 1p)")}
 export LAB_PREFIX LAB_NET LAB_HOSTS LAB_DIR PG_BIN
 
 address() { # of host etcd, ctl or I

@@ -91,7 +91,7 @@ case ${1:-} in
     ready) ready ;;
     switchover)
         now=$(writable)
-        ctl switchover pg-test --master "pg-test-$now" --candidate "$(candidate "$now")" --force
+        ctl switchover pg-test --leader "pg-test-$now" --candidate "$(candidate "$now")" --force
         ;;
     boot)
         "$lab/net.sh" heal "${2:?}"

@@ -76,7 +76,8 @@ missing_packages() {
     have_postgresql || printf 'postgresql\tthe database server\n'
     have etcd || printf 'etcd-server\tstores the leader key\n'
     have haproxy || printf 'haproxy\troutes the service ports on each host\n'
-    have prometheus-postgres-exporter || printf 'prometheus-postgres-exporter\texports PostgreSQL metrics\n'
+    have prometheus-postgres-exporter || have postgres_exporter ||
+        printf 'prometheus-postgres-exporter\texports PostgreSQL metrics\n'
     have pgbackrest || printf 'pgbackrest\tbackups and WAL archiving\n'
     have pgbouncer || printf 'pgbouncer\tconnection pooling\n'
     have sshd || printf 'openssh-server\tSSH access to the hosts\n'
@@ -130,7 +131,6 @@ missing_for_soak() {
     have mkfs.ext4 || printf 'e2fsprogs\ta file system for each host\n'
 }
 missing_for_clients() {
-    [ -x /usr/lib/postgresql/15/bin/initdb ] || printf 'postgresql-15\tthe version that all systems run\n'
     [ -x /usr/bin/python3 ] || printf 'python3\truns the benchmark and its client\n'
     for_python psycopg2 || printf 'python3-psycopg2\tthe benchmark client\n'
 }
@@ -139,8 +139,10 @@ missing_for_lab() {
     have patroni || printf 'patroni\tto compare with\n'
     for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
     have pg_autoctl || printf 'pg-auto-failover-cli\tpg_auto_failover, to compare with\n'
-    [ -f /usr/share/postgresql/15/extension/pgautofailover.control ] ||
-        printf 'postgresql-15-auto-failover\tthe monitor of pg_auto_failover\n'
+    local major installed=(/usr/lib/postgresql/*/bin/initdb) # the lab runs the oldest
+    major=$(cut -d/ -f5 <<<"${installed[0]}")
+    [ -f "/usr/share/postgresql/$major/extension/pgautofailover.control" ] ||
+        printf 'postgresql-%s-auto-failover\tthe monitor of pg_auto_failover\n' "$major"
 }
 for_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
@@ -224,6 +226,7 @@ require_live() {
 }
 
 require_lab() {
+    require_packages servers # first: the monitor's package depends on PostgreSQL's version
     require_packages lab
     require_postgres_user
 }

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from compare import HOME, alone, machine, say
 from harness.commands import LabError, last_lines, never, run
-from lab import Lab
+from lab import Lab, postgresql_programs
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
@@ -21,7 +21,7 @@ class Hosts(Lab):
         super().__init__(HOME)
         self.environment.pop("PYTHONPATH", None)
         self.environment["LAB_SUPERUSER"] = "true"  # for CHECKPOINT, pg_stat_replication and timeline history files
-        self.pg_bin = Path(os.environ.get("PG_BIN", "/usr/lib/postgresql/15/bin"))
+        self.pg_bin = postgresql_programs()
 
     def script(
         self,

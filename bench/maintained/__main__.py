@@ -22,7 +22,7 @@ from maintained.operations import OPERATIONS, POOLED, Operation
 
 TIMEOUT_S = 300
 DESCRIPTION = """\
-Measures the longest time between two acknowledged writes during a rolling restart, a major upgrade from 15 to 18, and
+Measures the longest time between two acknowledged writes during a rolling restart, a major upgrade to version 18, and
 the adoption of a Patroni cluster, under pgbench. Needs root."""
 EXAMPLE = "example: bench/maintenance --operations major --only matriarch-async --runs 1"
 
@@ -43,9 +43,10 @@ def options() -> argparse.Namespace:
 def install_side_by_side(hosts: Hosts, directory: Path) -> None:
     """Matriarch looks for the new version beside the old one."""
     directory.chmod(0o755)
-    (directory / "15").symlink_to(hosts.pg_bin.parent)
+    old = directory / hosts.pg_bin.parent.name
+    old.symlink_to(hosts.pg_bin.parent)
     (directory / "18").symlink_to(Path(os.environ["NEW_PG_BIN"]).parent)
-    hosts.environment["PG_BIN"] = str(directory / "15" / "bin")
+    hosts.environment["PG_BIN"] = str(old / "bin")
 
 
 def trial(hosts: Hosts, operation: Operation, rate: int) -> Gap:

@@ -152,36 +152,37 @@ final class GettingStartedSystemIT {
         var existing = """
                 cd /
                 runuser -u postgres -- psql -Atc 'SELECT answer, pg_postmaster_start_time() FROM precious'
-                stat -c '%n %U %a %i' /var/lib/postgresql/15/main /var/lib/etcd/default/member
-                cksum /etc/postgresql/15/main/*.conf /etc/default/etcd
+                stat -c '%n %U %a %i' /var/lib/postgresql/*/main /var/lib/etcd/default/member
+                cksum /etc/postgresql/*/main/*.conf /etc/default/etcd
                 pgrep -x etcd
                 """;
         var before = hosts.run(SPARE, existing).orThrow();
         var states = states();
+        var major = hosts.run(SPARE, "ls /etc/postgresql").orThrow().strip();
         var inventory = """
                 all:
                   children:
                     etcd: { hosts: { %s } }
                     pg-old:
                       hosts: { 10.10.10.14: { pg_seq: 1, pg_role: primary } }
-                      vars: { pg_cluster: pg-old, pg_port: %d, pg_data: /var/lib/postgresql/15/main }
+                      vars: { pg_cluster: pg-old, pg_port: %d, pg_data: /var/lib/postgresql/%s/main }
                 """;
         var prepare = "sudo matriarch prepare old.yml --accept-new-host-keys";
 
-        save("old.yml", inventory.formatted("10.10.10.14: {}", 5432));
+        save("old.yml", inventory.formatted("10.10.10.14: {}", 5432, major));
         var refused = hosts.runAsAdmin(ORCHESTRATOR, prepare);
 
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
-                .contains("port 5432 (pg_port) is in use by Debian's PostgreSQL cluster 15 main")
+                .contains("port 5432 (pg_port) is in use by Debian's PostgreSQL cluster %s main".formatted(major))
                 .contains("does not answer at http://10.10.10.14:2379; it is left alone")
                 .contains("nothing was changed");
         assertThat(states()).isEqualTo(states);
 
-        save("old.yml", inventory.formatted("10.10.10.11: {}, 10.10.10.12: {}, 10.10.10.13: {}", 5442));
+        save("old.yml", inventory.formatted("10.10.10.11: {}, 10.10.10.12: {}, 10.10.10.13: {}", 5442, major));
 
         assertThat(type(prepare))
-                .contains("pg_data /var/lib/postgresql/15/main is not empty and is left alone")
+                .contains("pg_data /var/lib/postgresql/%s/main is not empty and is left alone".formatted(major))
                 .contains("the hosts are ready");
         assertThat(hosts.run(SPARE, existing).orThrow()).startsWith("42|").isEqualTo(before);
     }
@@ -201,7 +202,7 @@ final class GettingStartedSystemIT {
     }
 
     /** The package in dist/, built anew if a source is newer. */
-    private static Path debianPackage() throws IOException, InterruptedException {
+    static Path debianPackage() throws IOException, InterruptedException {
         var sources = new ProcessBuilder("git", "ls-files", "*/src/main/*", "*pom.xml", "packaging")
                 .directory(ROOT.toFile())
                 .start();

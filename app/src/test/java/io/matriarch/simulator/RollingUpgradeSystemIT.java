@@ -1,6 +1,7 @@
 package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.installation.Programs;
@@ -45,6 +46,9 @@ final class RollingUpgradeSystemIT {
 
     @BeforeAll
     void build() throws Exception {
+        assumeTrue(
+                Files.exists(Path.of("/usr/lib/postgresql/15/bin/initdb")),
+                "needs PostgreSQL 15 from the distribution");
         ops = new OperatedLab(new Net("mxru", "10.97.51"));
         cluster = ops.cluster;
         prefix = OperatedLab.FILES.root().resolve("postgresql");

@@ -54,7 +54,7 @@ final class SystemdSystemIT {
                             mkdir -p /etc/postgresql-common/createcluster.d
                             echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf
                             apt-get update -q
-                            DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends postgresql-15
+                            DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends postgresql
                             install -d -o postgres -g postgres %s
                             ! command -v java
                             """.formatted(BASE)).orThrow();
