@@ -20,9 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Single requests to one member of etcd, each with a deadline. All throw nothing but {@link io.grpc.StatusRuntimeException}. */
 final class EtcdCalls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdCalls.class);
 
     private EtcdCalls() {}
 
@@ -41,7 +45,7 @@ final class EtcdCalls {
                 .getID();
     }
 
-    /** Lets etcd forget what was before that revision; done as well when somebody else has seen to it. */
+    /** Lets etcd forget what was before that revision; done as well when somebody else has seen to it. False if the user may not. */
     static boolean compact(Channel channel, long revision, Duration limit) {
         try {
             KVGrpc.newBlockingStub(channel)
@@ -49,6 +53,12 @@ final class EtcdCalls {
                     .compact(
                             CompactionRequest.newBuilder().setRevision(revision).build());
         } catch (StatusRuntimeException e) {
+            // From 3.5.28 on only root may. Thrown, this would close the connection that renews the lease.
+            if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+                LOG.warn(
+                        "etcd lets only root compact its history; run it with --auto-compaction-retention=1h, and set pg_etcd_compaction: false");
+                return false;
+            }
             if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
                 throw e;
             }

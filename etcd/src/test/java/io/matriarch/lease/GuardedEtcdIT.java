@@ -102,6 +102,20 @@ class GuardedEtcdIT {
         }
     }
 
+    /** From 3.5.28 on, etcd refuses it. */
+    @Test
+    void aCompactionByAUserOtherThanRootIsNoFailureOfTheMember() {
+        try (var etcd = TestEtcd.guarded(authority);
+                var channels = new EtcdChannels(etcd.endpoints(), new EtcdAdmission(access(Optional.of(AGENT))))) {
+            enableLogins(etcd);
+
+            assertThat(channels.<Boolean>ask(
+                            Budget.of(Ticker.system(), PATIENCE),
+                            (channel, limit) -> EtcdCalls.compact(channel, 1, limit)))
+                    .isInstanceOf(EtcdReply.Answer.class);
+        }
+    }
+
     private static void enableLogins(TestEtcd etcd) {
         etcd.ctl("role", "add", "ha");
         etcd.ctl("role", "grant-permission", "ha", "readwrite", "--prefix=true", "/pg/");

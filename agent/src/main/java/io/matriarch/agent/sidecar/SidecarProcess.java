@@ -419,6 +419,9 @@ final class SidecarProcess {
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
                 .map(Path::toString)
-                .findFirst();
+                .findFirst()
+                // Only Debian and Ubuntu rename it.
+                .or(() ->
+                        program.equals("prometheus-postgres-exporter") ? find("postgres_exporter") : Optional.empty());
     }
 }
