@@ -70,6 +70,17 @@ record EtcdSurvey(Installation installation, Topology topology) {
                     .flatMap(host -> host.facts().answer("etcd", "retention").stream())
                     .toList();
             findings.addAll(new EtcdChecks(group.statuses(), retentions, quota).all());
+            group.statuses().stream()
+                    .filter(EtcdStatus.Answering.class::isInstance)
+                    .flatMap(member -> group.probe().flatMap(probe -> probe.version(member.url())).stream())
+                    .distinct()
+                    .flatMap(version -> Program.ETCD
+                            .check(
+                                    "etcd",
+                                    version,
+                                    "upgrade the members one at a time, by one minor version each round")
+                            .stream())
+                    .forEach(findings::add);
             group.probe()
                     .ifPresent(probe ->
                             findings.addAll(new CertificateChecks(now).all(certificates(probe, group.statuses()))));

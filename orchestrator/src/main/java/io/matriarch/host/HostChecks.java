@@ -27,6 +27,8 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
             findings.addAll(loginShell());
             findings.addAll(failedUnits());
             findings.addAll(backrest());
+            findings.addAll(versions());
+            findings.addAll(selinux());
         }
         findings.addAll(ports());
         findings.addAll(disks());
@@ -90,6 +92,37 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
                 .toList();
     }
 
+    /** Of the sidecars only those in use count. What pgBackRest needs depends on its options, so it has a check of its own. */
+    private List<Finding> versions() {
+        var sidecars = Stream.of(Sidecar.HAPROXY, Sidecar.PGBOUNCER, Sidecar.EXPORTER)
+                .filter(sidecar -> host.spec().instances().stream()
+                        .anyMatch(
+                                instance -> sidecar.isUsedBy(instance.settings().around())))
+                .map(sidecar -> Program.valueOf(sidecar.name()));
+        var remedy = "install a later one; %s has PgBouncer and Patroni"
+                .formatted(Distribution.of(facts()).postgresRepository());
+        return Stream.concat(sidecars, Stream.of(Program.OPENSSH, Program.PATRONI))
+                .flatMap(program ->
+                        program
+                                .printedOn(facts())
+                                .flatMap(printed -> program.check(host.name(), printed, remedy))
+                                .stream())
+                .toList();
+    }
+
+    private List<Finding> selinux() {
+        if (!facts().has("host", "selinux")) {
+            return List.of();
+        }
+        return List.of(warning(
+                "selinux",
+                "SELinux is enforcing, which Matriarch is not tested with",
+                "as root: restorecon -R ~%s/.ssh, so that sshd may read the key; setsebool -P haproxy_connect_any 1."
+                                .formatted(layout.user())
+                        + " If ausearch -m avc -ts recent shows denials below %s: semanage permissive -a DOMAIN, such as haproxy_t"
+                                .formatted(layout.baseDirectory())));
+    }
+
     private List<Finding> backrest() {
         return facts().answer("version", "pgbackrest").flatMap(BackrestVersion::parse).stream()
                 .flatMap(version -> host.spec().instances().stream()
@@ -100,7 +133,8 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     }
 
     private Finding backrest(BackrestVersion version, BackupSpec backups) {
-        var remedy = "install a later pgBackRest on every host, for instance from apt.postgresql.org";
+        var remedy = "install a later pgBackRest on every host, for instance from "
+                + Distribution.of(facts()).postgresRepository();
         return version.obstacle(backups)
                 .map(why -> error("pgbackrest", why, remedy))
                 .or(() -> version.limitation(backups).map(what -> warning("pgbackrest", what, remedy)))
@@ -208,6 +242,15 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
         var missing = instance.settings().extensions().stream()
                 .filter(name -> !facts().has("extension", name + " " + version))
                 .toList();
+        if (!missing.isEmpty()
+                && facts().answer("postgresql", String.valueOf(version))
+                        .filter(directory -> directory.startsWith("/usr/pgsql-"))
+                        .isPresent()) {
+            return List.of(warning(
+                    "extensions",
+                    "not in /usr/pgsql-%d: %s".formatted(version, String.join(", ", missing)),
+                    "install their packages: postgresql%1$d-contrib, or see dnf list '*_%1$d'".formatted(version)));
+        }
         var isDebianBuild = facts().answer("postgresql", String.valueOf(version))
                 .filter(directory -> directory.startsWith("/usr/lib/postgresql/"))
                 .isPresent();

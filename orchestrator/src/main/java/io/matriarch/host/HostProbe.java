@@ -62,7 +62,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
             questions.add("java:" + layout.javaHome().orElse(""));
             questions.add("postgresql:" + layout.binDirectory().orElse(""));
             questions.add("directory:" + layout.baseDirectory());
-            questions.add("pgbackrest:");
+            questions.add("versions:");
             publicKey.ifPresent(key -> questions.add("key:" + key));
             Stream.of(Sidecar.values()).forEach(sidecar -> questions.add("program:" + sidecar.program));
             host.instances().forEach(instance -> ask(instance, questions));

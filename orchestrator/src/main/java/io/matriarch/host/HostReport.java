@@ -16,9 +16,14 @@ final class HostReport {
         var checks = new HostChecks(layout, host);
         var findings = new ArrayList<>(checks.all());
         findings.addAll(plan.findings());
-        plan.steps().forEach(step -> findings.add(step.pending(host.name())));
+        plan.steps().forEach(step -> findings.add(step.pending(host.name(), Distribution.of(host.facts()))));
         for (var instance : host.spec().instances()) {
             planner.version(instance).ifPresent(version -> findings.addAll(checks.extensions(instance, version)));
+            planner.version(instance)
+                    .filter(host.facts().postgresVersions()::contains)
+                    .flatMap(version -> Program.POSTGRESQL.check(
+                            host.name(), version.toString(), "install a later one, and declare it in pg_version"))
+                    .ifPresent(findings::add);
         }
         if (host.spec().runsPostgres()) {
             var versions = host.facts().postgresVersions().stream()

@@ -27,11 +27,16 @@ record PreparePlan(SurveyedHost host, Plan plan) {
                             .and(etcdMembers.contains(host.spec()) ? etcd.plan(host) : Plan.NOTHING);
                     var findings = new ArrayList<>(new HostChecks(layout, host).all());
                     if (!plan.packages().isEmpty() && !host.facts().has("program", "apt-get")) {
-                        findings.add(Finding.error(
-                                host.name(),
-                                "packages",
-                                "the host has no apt-get, and lacks: " + String.join(", ", plan.packages()),
-                                "install their counterparts, as docs/hosts.md describes, and run prepare again"));
+                        var distribution = Distribution.of(host.facts());
+                        findings.add(
+                                Finding.error(
+                                        host.name(),
+                                        "packages",
+                                        "the host has no apt-get, and lacks: "
+                                                + String.join(", ", distribution.packages(plan.packages())),
+                                        distribution == Distribution.RHEL
+                                                ? distribution.remedy(plan.packages())
+                                                : "install their counterparts, as docs/hosts.md describes, and run prepare again"));
                     }
                     return new PreparePlan(host, plan.and(new Plan(List.of(), findings)));
                 })

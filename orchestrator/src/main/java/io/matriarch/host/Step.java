@@ -78,15 +78,15 @@ sealed interface Step {
     }
 
     /** What {@code doctor} reports while this step is not done. */
-    default Finding pending(String host) {
+    default Finding pending(String host, Distribution distribution) {
         var remedy = "run matriarch prepare INVENTORY, or as root: ";
         return switch (this) {
             case InstallPackages(var packages, var _) ->
                 Finding.error(
                         host,
                         "packages",
-                        "not installed: " + String.join(", ", packages),
-                        remedy + "apt-get install " + String.join(" ", packages));
+                        "not installed: " + String.join(", ", distribution.packages(packages)),
+                        distribution.remedy(packages));
             case CreateAccount(var user) ->
                 Finding.error(
                         host,

@@ -47,6 +47,26 @@ extension() {
     for file in /usr/share/postgresql/*/extension/"$1".control /usr/lib/postgresql/*/lib/"$1".so; do
         if [ -e "$file" ]; then say extension "$1 $(echo "$file" | cut -d/ -f5)"; fi
     done
+    for file in /usr/pgsql-*/share/extension/"$1".control /usr/pgsql-*/lib/"$1".so; do
+        if [ -e "$file" ]; then say extension "$1 $(echo "${file#/usr/pgsql-}" | cut -d/ -f1)"; fi
+    done
+}
+
+# Only Debian and Ubuntu rename the exporter.
+path_of() { command -v "$1" || { [ "$1" = prometheus-postgres-exporter ] && command -v postgres_exporter; }; }
+
+version_of() { # SUBJECT PROGRAM OPTION TEXT_BEFORE_THE_VERSION
+    path=$(path_of "$2") || return 0
+    say version "$1" "$(timeout 20 "$path" "$3" 2>&1 | grep -o "${4}[0-9][0-9.]*" | head -n 1)"
+}
+
+versions() {
+    version_of haproxy haproxy -v 'version '
+    version_of pgbouncer pgbouncer --version 'PgBouncer '
+    version_of pgbackrest pgbackrest version 'pgBackRest '
+    version_of exporter prometheus-postgres-exporter --version 'exporter, version '
+    version_of openssh sshd -V OpenSSH_ # an sshd without that option prints its version with the usage
+    version_of patroni patroni --version 'patroni '
 }
 
 instance() {
@@ -123,14 +143,16 @@ etcd_facts() {
 }
 
 say host architecture "$(uname -m)"
+say host distribution "$(sed -n 's/^ID\(_LIKE\)\{0,1\}=//p' /etc/os-release 2>/dev/null | tr -d "\"'" | tr '\n' ' ')"
+if grep -qsx 1 /sys/fs/selinux/enforce; then say host selinux; fi
 if [ -d /run/systemd/system ]; then say host systemd; fi
 account
 listeners
 for question in "$@"; do
     subject=${question#*:}
     case ${question%%:*} in
-        program) if command -v "$subject" >/dev/null; then say program "$subject"; fi ;;
-        pgbackrest) say version pgbackrest "$(pgbackrest version 2>/dev/null)" ;;
+        program) if path_of "$subject" >/dev/null; then say program "$subject"; fi ;;
+        versions) versions ;;
         unit)
             say unit-enabled "$subject" "$(systemctl is-enabled "$subject" 2>/dev/null)"
             say unit-active "$subject" "$(systemctl is-active "$subject" 2>/dev/null)"

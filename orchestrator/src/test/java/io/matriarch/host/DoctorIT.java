@@ -60,6 +60,10 @@ final class DoctorIT {
                     .anyMatch(problem ->
                             problem.startsWith("ERROR ports: port %d (pg_port)".formatted(taken.getLocalPort())))
                     .anyMatch(problem -> problem.matches("WARNING clock: the clock is 3\\d{3}\\.\\d s behind.*"));
+            assertThat(findings)
+                    .filteredOn(finding -> finding.check().equals("versions"))
+                    .map(finding -> finding.message().replaceFirst(" .*", ""))
+                    .contains("etcd", "PostgreSQL", "HAProxy", "PgBouncer", "postgres_exporter", "OpenSSH", "Patroni");
             assertThat(sshd.nodes()).isEmptyDirectory();
             assertThat(directory.resolve("data")).doesNotExist();
 
