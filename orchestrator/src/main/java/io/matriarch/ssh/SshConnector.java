@@ -81,7 +81,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         this.build = AgentBuild.of(installation);
         this.configs = new AgentConfigs(installation, secrets, guard);
         this.ticker = ticker;
-        this.routes = new SshRoutes(settings, threads);
+        this.routes = new SshRoutes(settings, threads, ticker);
     }
 
     @Override

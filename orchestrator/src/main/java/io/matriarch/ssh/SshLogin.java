@@ -18,6 +18,8 @@ import net.schmizz.sshj.userauth.method.AuthPublickey;
 /** Authenticates a connection: with the identity file, then with the keys of an ssh-agent. */
 final class SshLogin {
 
+    static final String REFUSAL = "refuses the login";
+
     private SshLogin() {}
 
     /** @param endpoint for the message */
@@ -31,7 +33,7 @@ final class SshLogin {
         if (agent.isEmpty() || !withAgent(client, user, agent.get(), tried)) {
             throw new SshFailure(
                     Reach.REFUSED,
-                    "%s refuses the login of %s with %s".formatted(endpoint, user, String.join(", nor with ", tried)));
+                    "%s %s of %s with %s".formatted(endpoint, REFUSAL, user, String.join(", nor with ", tried)));
         }
     }
 

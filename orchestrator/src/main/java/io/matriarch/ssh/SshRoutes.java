@@ -3,6 +3,7 @@ package io.matriarch.ssh;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -20,9 +21,11 @@ final class SshRoutes {
 
     private final SshSettings settings;
     private final ExecutorService threads;
+    private final RefusedLogins refused;
     private final Map<InstanceId, Proven> proven = new ConcurrentHashMap<>();
 
-    SshRoutes(SshSettings settings, ExecutorService threads) {
+    SshRoutes(SshSettings settings, ExecutorService threads, Ticker ticker) {
+        this.refused = new RefusedLogins(ticker);
         this.settings = settings;
         this.threads = threads;
     }
@@ -33,7 +36,9 @@ final class SshRoutes {
         var ordered = Stream.concat(known(profile).map(Proven::route).stream(), candidates.stream())
                 .distinct()
                 .toList();
+        refused.check(ordered.getFirst());
         var session = first(ordered, settings);
+        refused.forget(session.route());
         proven.put(profile.instance(), new Proven(candidates, session.route(), session));
         return session;
     }
@@ -67,6 +72,7 @@ final class SshRoutes {
             try {
                 return SshSession.connect(with, route, threads);
             } catch (SshFailure failure) {
+                refused.note(route, failure);
                 if (failure.reach() == Reach.HOST_UNREACHABLE) {
                     unreachable.add(route.endpoint());
                 }
