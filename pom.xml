@@ -648,7 +648,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <!-- An invalid address in a test may be a valid host name, which must not reach DNS. -->
+            <argLine>${test.jvm.args} -Djdk.net.hosts.file=/etc/hosts</argLine>
             <trimStackTrace>false</trimStackTrace>
             <skipTests>${unit.tests.skip}</skipTests>
             <includes>

@@ -6,6 +6,7 @@ import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.SecretReference;
 import io.matriarch.inventory.SecretSource;
+import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.protocol.agent.Secret;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,7 +60,10 @@ final class CallerSecrets implements SecretSource {
                 && InventoryParser.parse(inventory.toString(), text, files, this)
                         instanceof InventoryReading.Refused(var errors)
                 && incomplete) {
-            throw invalid(errors);
+            // The server resolves the host names.
+            throw invalid(errors.stream()
+                    .filter(error -> !error.rule().endsWith(HostLookup.UNRESOLVED))
+                    .toList());
         }
         return resolved;
     }

@@ -4,10 +4,14 @@ import io.matriarch.host.InventorySource;
 import io.matriarch.host.Options;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
+import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.runtime.internal.HostAliases;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -67,7 +71,8 @@ final class HostOptions {
     InventorySource inventory(Path file) {
         var secrets = new CallerSecrets(file, vault, System.getenv());
         var text = secrets.inventoryText();
-        return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text), secrets)) {
+        var lookup = new HostLookup(new HostAliases(InetAddress::getAllByName)::addresses, List.of());
+        return switch (InventoryParser.parse(file.toString(), text, NamedFiles.of(file, text), secrets, lookup)) {
             case InventoryReading.Accepted(var inventory) -> new InventorySource(inventory, text);
             case InventoryReading.Refused(var errors) -> throw CallerSecrets.invalid(errors);
         };

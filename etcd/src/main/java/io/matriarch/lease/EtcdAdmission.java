@@ -1,7 +1,11 @@
 package io.matriarch.lease;
 
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.runtime.internal.HostAliases;
+import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** By what etcd lets this process in now. A certificate that is renewed in time is taken for the next connection; nothing has to be restarted. */
@@ -9,6 +13,8 @@ public final class EtcdAdmission {
 
     private final Optional<Supplier<EtcdAccess>> source;
     private volatile EtcdAccess access;
+    private volatile Function<String, EtcdAddresses> addresses =
+            name -> new EtcdAddresses(name, InetAddress::getAllByName, Optional.empty());
 
     public EtcdAdmission(EtcdAccess access) {
         this.access = access;
@@ -24,6 +30,19 @@ public final class EtcdAdmission {
     /** From now on by that. */
     public void renew(EtcdAccess next) {
         access = next;
+    }
+
+    /** Clients that are created from now on keep the last addresses of etcd's host names there, and so can start while DNS is down. */
+    public void keepAddressesIn(Path directory) {
+        keepAddressesIn(directory, InetAddress::getAllByName);
+    }
+
+    void keepAddressesIn(Path directory, HostAliases.Resolver resolver) {
+        addresses = name -> new EtcdAddresses(name, resolver, Optional.of(directory));
+    }
+
+    EtcdAddresses addressesOf(String name) {
+        return addresses.apply(name);
     }
 
     EtcdAccess access() {

@@ -1,14 +1,17 @@
 package io.matriarch.lease;
 
+import io.matriarch.protocol.internal.host.EtcdUrls;
 import java.net.URI;
+import java.util.Optional;
 
 /**
  * Where one member of etcd listens for clients.
  *
  * @param encrypted whether by TLS
  * @param port 1 to 65535; 2379 by custom
+ * @param tlsName what the member's certificate has to be valid for, if not the host
  */
-record EtcdEndpoint(boolean encrypted, String host, int port) {
+record EtcdEndpoint(boolean encrypted, String host, int port, Optional<String> tlsName) {
 
     /**
      * Reads {@code http://10.10.10.10:2379}, or the same with {@code https}.
@@ -24,7 +27,11 @@ record EtcdEndpoint(boolean encrypted, String host, int port) {
                 || uri.getUserInfo() != null) {
             throw new IllegalArgumentException("'" + url + "': an etcd endpoint is http(s)://<host>:<port>");
         }
-        return new EtcdEndpoint(encrypted, uri.getHost(), uri.getPort());
+        return new EtcdEndpoint(encrypted, uri.getHost(), uri.getPort(), EtcdUrls.tlsName(url));
+    }
+
+    boolean isLiteral() {
+        return host.startsWith("[") || host.matches("[0-9.]+");
     }
 
     @Override

@@ -25,6 +25,7 @@ final class EtcdMember {
     private final EtcdEndpoint endpoint;
     private final EtcdAdmission admission;
     private final EventLoopGroup loop;
+    private final Optional<EtcdNameResolvers> resolvers;
     private final List<ClientInterceptor> interceptors;
     private final AtomicReference<@Nullable Connection> open = new AtomicReference<>();
     private volatile boolean failing;
@@ -57,6 +58,9 @@ final class EtcdMember {
         this.endpoint = endpoint;
         this.admission = admission;
         this.loop = loop;
+        this.resolvers = endpoint.isLiteral()
+                ? Optional.empty()
+                : Optional.of(new EtcdNameResolvers(endpoint, admission.addressesOf(endpoint.host())));
         this.interceptors = interceptors;
     }
 
@@ -104,6 +108,7 @@ final class EtcdMember {
         }
     }
 
+    @SuppressWarnings("deprecation") // the replacement of nameResolverFactory is a registry for the whole JVM
     private ManagedChannel connect(EtcdAccess access) {
         var builder = NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
                 .eventLoopGroup(loop)
@@ -111,6 +116,8 @@ final class EtcdMember {
                 .directExecutor()
                 .disableRetry()
                 .intercept(interceptors);
+        resolvers.ifPresent(builder::nameResolverFactory);
+        endpoint.tlsName().ifPresent(name -> builder.overrideAuthority(name + ":" + endpoint.port()));
         var encrypted = endpoint.encrypted() || access.encrypts();
         return (encrypted ? builder.sslContext(EtcdEncryption.of(access)) : builder.usePlaintext()).build();
     }

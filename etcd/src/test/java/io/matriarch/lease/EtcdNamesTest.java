@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import java.util.Optional;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
@@ -56,9 +57,9 @@ class EtcdNamesTest {
     @Test
     void anEndpointIsAUrl() {
         assertThat(EtcdEndpoint.parse("http://10.10.10.10:2379"))
-                .isEqualTo(new EtcdEndpoint(false, "10.10.10.10", 2379));
+                .isEqualTo(new EtcdEndpoint(false, "10.10.10.10", 2379, Optional.empty()));
         assertThat(EtcdEndpoint.parse("https://10.10.10.10:2379"))
-                .isEqualTo(new EtcdEndpoint(true, "10.10.10.10", 2379));
+                .isEqualTo(new EtcdEndpoint(true, "10.10.10.10", 2379, Optional.empty()));
         assertThat(EtcdEndpoint.parse("http://[::1]:2379").port()).isEqualTo(2379);
     }
 

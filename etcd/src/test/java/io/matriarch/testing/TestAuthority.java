@@ -23,7 +23,7 @@ public final class TestAuthority {
                 .run();
     }
 
-    /** Signs for a server on 127.0.0.1, or for a client of that name. */
+    /** Signs for a server on 127.0.0.1 named etcd.test, or for a client of that name. */
     public Identity sign(String name) {
         return sign(name, "genpkey", "-algorithm", "RSA");
     }
@@ -33,7 +33,7 @@ public final class TestAuthority {
         openssl(command, "-out", key(name)).and(options).run();
         openssl("req", "-new", "-subj", "/CN=" + name, "-key", key(name), "-out", file(name, "csr"))
                 .run();
-        write(file(name, "ext"), "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n");
+        write(file(name, "ext"), "subjectAltName=IP:127.0.0.1,DNS:etcd.test\nextendedKeyUsage=serverAuth,clientAuth\n");
         openssl("x509", "-req", "-days", "1", "-CAcreateserial", "-CA", certificate("ca"), "-CAkey", key("ca"))
                 .and("-in", file(name, "csr"), "-extfile", file(name, "ext"), "-out", certificate(name))
                 .run();

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** {@code matriarch doctor}: checks the orchestrator, etcd and the hosts, and changes nothing. */
 public final class Doctor {
@@ -22,7 +23,8 @@ public final class Doctor {
 
     Doctor(Installation installation, Options options, InstantSource clock) {
         this.installation = installation;
-        logins = new Logins(installation.ssh(), options, Account.invoking(options.environment()));
+        logins = new Logins(
+                installation.ssh(), options, Account.invoking(options.environment()), new ConcurrentHashMap<>());
         probe = new HostProbe(installation.layout(), Optional.empty(), clock);
     }
 

@@ -3,8 +3,10 @@ package io.matriarch.host;
 import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.IssuedCertificate;
+import io.matriarch.tls.Pem;
 import io.matriarch.tls.Subject;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Plans the certificates of an etcd that {@code prepare} sets up. Its CA is kept on the members, readable by root, so it lasts as long as
@@ -168,13 +171,28 @@ record EtcdCertificates(Instant now, SecureRandom random) {
                 .isEmpty()) {
             steps.add(new Step.WriteSecret(TRUST_FILE, "root", "644", new Secret(authority.trustedPem())));
         }
-        if (!isCurrent(member.certificate(), authority)) {
-            var issued = authority.issue(
-                    new Subject(MEMBER_NAME, List.of(member.host().name())), now);
+        // Earlier names stay: running clusters, and those of other inventories, verify against them.
+        var names = new TreeSet<>(presentNames(member));
+        var hasNewName = names.addAll(member.host().ssh().names().stream()
+                .filter(HostNames::isDnsName)
+                .toList());
+        names.add(member.host().name());
+        if (hasNewName || !isCurrent(member.certificate(), authority)) {
+            var issued = authority.issue(new Subject(MEMBER_NAME, List.copyOf(names)), now);
             steps.add(
                     new Step.WriteSecret(MEMBER_FILE, "etcd", "640", joined(issued.keyPem(), issued.certificatePem())));
         }
         return steps;
+    }
+
+    private static List<String> presentNames(Member member) {
+        try {
+            return member.certificate()
+                    .map(pem -> SubjectNames.of(Pem.certificates(pem).getFirst()))
+                    .orElse(List.of());
+        } catch (IllegalArgumentException damaged) {
+            return List.of();
+        }
     }
 
     private boolean isCurrent(Optional<String> certificate, CertificateAuthority authority) {

@@ -8,7 +8,9 @@ import io.matriarch.inventory.yaml.YamlNode.Scalar;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.inventory.yaml.YamlReading;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.EtcdUrls;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.internal.HostAliases;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +30,13 @@ final class EtcdGroupReader {
                 .map(URI::create)
                 .map(url -> {
                     var address = new NodeAddress(url.getHost().replaceAll("[\\[\\]]", ""));
-                    var variables = variables(text, address);
+                    var name = EtcdUrls.name(url.toString());
+                    var variables = variables(text, name.orElse(address.value()));
                     var ssh = new SshOptions(
                             value(variables, "ansible_user", NamedSetting.SSH_USER),
                             value(variables, "ansible_host", NamedSetting.SSH_HOST),
-                            value(variables, "ansible_port", NamedSetting.SSH_PORT));
+                            value(variables, "ansible_port", NamedSetting.SSH_PORT),
+                            name.map(HostAliases::canonical).stream().toList());
                     int peerPort = value(variables, "etcd_peer_port", NamedSetting.SSH_PORT)
                             .orElse(DEFAULT_PEER_PORT);
                     return new HostSpec(address, ssh, List.of(), Optional.of(new EtcdPorts(url.getPort(), peerPort)));
@@ -41,7 +45,7 @@ final class EtcdGroupReader {
     }
 
     /** A host's own variables win over its groups', and a group's over those of the group that it is nested in. */
-    private static Map<String, YamlNode> variables(String text, NodeAddress host) {
+    private static Map<String, YamlNode> variables(String text, String host) {
         var inherited = new TreeMap<String, YamlNode>();
         var own = new TreeMap<String, YamlNode>();
         if (YamlReader.read(text) instanceof YamlReading.Document document) {
@@ -60,8 +64,8 @@ final class EtcdGroupReader {
 
     /** Returns whether the host is in this group or below it. */
     private static boolean collect(
-            YamlNode group, NodeAddress host, Map<String, YamlNode> inherited, Map<String, YamlNode> own) {
-        var listed = Optional.ofNullable(child(group, "hosts").get(host.value()));
+            YamlNode group, String host, Map<String, YamlNode> inherited, Map<String, YamlNode> own) {
+        var listed = Optional.ofNullable(child(group, "hosts").get(host));
         listed.ifPresent(variables -> own.putAll(entries(variables)));
         var contains = listed.isPresent();
         for (var nested : child(group, "children").values()) {

@@ -3,6 +3,7 @@ package io.matriarch.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.host.EtcdStatus.Cluster;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.protocol.internal.host.EtcdUrls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -19,6 +20,16 @@ record EtcdProbe(EtcdAccess access) {
                 url, Optional.empty(), access.encrypts() ? Optional.of(EtcdTls.of(access)) : Optional.empty());
     }
 
+    /** Empty if the member does not answer, which {@link #status} reports. */
+    Optional<String> version(String url) {
+        try {
+            return Optional.of(
+                    member(url).get("/version").json().path("etcdserver").asText());
+        } catch (IOException unreachable) {
+            return Optional.empty();
+        }
+    }
+
     /** Empty without TLS, and if the member does not answer, which {@link #status} reports. */
     Optional<X509Certificate> certificate(String url) {
         try {
@@ -32,6 +43,14 @@ record EtcdProbe(EtcdAccess access) {
     EtcdStatus status(String url, List<String> namespaces) {
         try {
             var member = member(url);
+            // HttpsURLConnection also accepts a certificate for the address, which the server and the agents do not.
+            var name = EtcdUrls.tlsName(url);
+            if (name.isPresent()
+                    && member.serverCertificate("/version")
+                            .filter(shown -> !SubjectNames.cover(shown, name.get()))
+                            .isPresent()) {
+                return new EtcdStatus.Unreachable(url, "its certificate is not valid for " + name.get());
+            }
             var metrics = member.get("/metrics");
             if (metrics.status() != 200 || !metrics.body().contains("etcd_server_has_leader")) {
                 return new EtcdStatus.Unreachable(

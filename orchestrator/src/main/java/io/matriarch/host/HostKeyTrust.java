@@ -62,8 +62,8 @@ final class HostKeyTrust implements AutoCloseable {
         return logins.orchestrator()
                 .access()
                 .jumpHost()
-                .flatMap(jump ->
-                        check(jump.host(), logins.orchestrator().with(SshAccess.PLAIN), jump.host(), jump.port()));
+                .flatMap(jump -> check(
+                        jump.host(), logins.orchestrator().with(SshAccess.PLAIN), jump.host(), jump.port(), List.of()));
     }
 
     /** Returns why the host is not trusted. */
@@ -74,7 +74,8 @@ final class HostKeyTrust implements AutoCloseable {
         // Only a jump host needs a login, so without one all ways are the same.
         var failure = Optional.<Finding>empty();
         for (var way : logins.orchestrator().access().jumpHost().isPresent() ? ways : ways.subList(0, 1)) {
-            var refusal = check(host.name(), way, login.host(), login.port());
+            var refusal = check(
+                    host.name(), way, login.host(), login.port(), host.ssh().names());
             if (refusal.filter(finding -> finding.check().equals("ssh")).isEmpty()) {
                 return refusal;
             }
@@ -83,9 +84,9 @@ final class HostKeyTrust implements AutoCloseable {
         return failure;
     }
 
-    private Optional<Finding> check(String subject, SshSettings way, String host, int port) {
+    private Optional<Finding> check(String subject, SshSettings way, String host, int port, List<String> aliases) {
         var files = List.of(recorded(), logins.operator().home().resolve(".ssh/known_hosts"));
-        return switch (decide(subject, HostKeyScan.scan(way, host, port, files), recorded(), acceptNew)) {
+        return switch (decide(subject, HostKeyScan.scan(way, host, port, aliases, files), recorded(), acceptNew)) {
             case Verdict.Known _ -> Optional.empty();
             case Verdict.Refused(var finding) -> Optional.of(finding);
             case Verdict.Added(var addition) -> {

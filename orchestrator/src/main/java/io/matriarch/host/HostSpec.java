@@ -2,6 +2,7 @@ package io.matriarch.host;
 
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -21,16 +22,17 @@ record HostSpec(NodeAddress address, SshOptions ssh, List<Instance> instances, O
         instances = List.copyOf(instances);
     }
 
-    /** The inventory's {@code ansible_user}, {@code ansible_host} and {@code ansible_port}. */
-    record SshOptions(Optional<String> user, Optional<String> host, Optional<Integer> port) {
+    /** The inventory's {@code ansible_user}, {@code ansible_host} and {@code ansible_port}, and its names for the host. */
+    record SshOptions(Optional<String> user, Optional<String> host, Optional<Integer> port, List<String> names) {
 
-        static final SshOptions NONE = new SshOptions(Optional.empty(), Optional.empty(), Optional.empty());
+        static final SshOptions NONE = new SshOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
-        static SshOptions of(ClusterSettings settings) {
+        static SshOptions of(ClusterSettings settings, NodeAddress address) {
             return new SshOptions(
                     settings.value(NamedSetting.SSH_USER),
                     settings.value(NamedSetting.SSH_HOST),
-                    settings.value(NamedSetting.SSH_PORT));
+                    settings.value(NamedSetting.SSH_PORT),
+                    HostNames.of(settings).namesOf(address));
         }
     }
 
@@ -71,6 +73,13 @@ record HostSpec(NodeAddress address, SshOptions ssh, List<Instance> instances, O
 
     String name() {
         return address.value();
+    }
+
+    /** As the server does, it uses the address of an {@code ansible_host} that is already resolved. */
+    String sshHost() {
+        return ssh.host()
+                .filter(host -> ssh.names().stream().noneMatch(host::equalsIgnoreCase))
+                .orElse(name());
     }
 
     boolean runsPostgres() {

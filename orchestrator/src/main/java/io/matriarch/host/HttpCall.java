@@ -2,6 +2,7 @@ package io.matriarch.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.http.wire.WireJson;
+import io.matriarch.protocol.internal.host.EtcdUrls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -11,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 
 /** Single HTTP requests to one server, each with a timeout. */
@@ -54,8 +57,10 @@ record HttpCall(String baseUrl, Optional<String> authorization, Optional<SSLSock
     }
 
     private HttpURLConnection open(String path) throws IOException {
-        var connection = (HttpURLConnection)
-                URI.create(baseUrl.replaceFirst("/$", "") + path).toURL().openConnection(Proxy.NO_PROXY);
+        var connection =
+                (HttpURLConnection) URI.create(EtcdUrls.withoutName(baseUrl).replaceFirst("/$", "") + path)
+                        .toURL()
+                        .openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
         connection.setReadTimeout(READ_TIMEOUT_MILLIS);
         connection.setInstanceFollowRedirects(false);
@@ -63,8 +68,18 @@ record HttpCall(String baseUrl, Optional<String> authorization, Optional<SSLSock
         authorization.ifPresent(value -> connection.setRequestProperty("Authorization", value));
         if (connection instanceof HttpsURLConnection encrypted) {
             tls.ifPresent(encrypted::setSSLSocketFactory);
+            EtcdUrls.tlsName(baseUrl)
+                    .ifPresent(name -> encrypted.setHostnameVerifier((_, session) -> isFor(session, name)));
         }
         return connection;
+    }
+
+    private static boolean isFor(SSLSession session, String name) {
+        try {
+            return SubjectNames.cover((X509Certificate) session.getPeerCertificates()[0], name);
+        } catch (SSLPeerUnverifiedException anonymous) {
+            return false;
+        }
     }
 
     private static Response response(HttpURLConnection connection) throws IOException {

@@ -1,5 +1,6 @@
 package io.matriarch.host;
 
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.ssh.ShellSession;
 import io.matriarch.ssh.ShellSession.Connection;
 import io.matriarch.ssh.ShellSession.Login;
@@ -9,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,8 +22,9 @@ import java.util.stream.Stream;
  *
  * @param orchestrator the server's SSH settings
  * @param operator the user who runs the command, whose name and keys are the administrator's by default
+ * @param acceptedKeys the administrator's key that each host has accepted. It is tried first, because sshd blocks a source after a few refused logins
  */
-record Logins(SshSettings orchestrator, Options options, Account operator) {
+record Logins(SshSettings orchestrator, Options options, Account operator, Map<NodeAddress, Path> acceptedKeys) {
 
     static final Duration PROBE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -32,21 +36,31 @@ record Logins(SshSettings orchestrator, Options options, Account operator) {
                         new Login(orchestrator.user(), declared.host(), declared.port()),
                         new Login(orchestrator.user(), host.name(), orchestrator.port()))
                 .distinct()
-                .<Supplier<Connection>>map(login -> () -> ShellSession.open(orchestrator, login, PROBE_TIMEOUT))
+                .<Supplier<Connection>>map(login ->
+                        () -> ShellSession.open(orchestrator, login, host.ssh().names(), PROBE_TIMEOUT))
                 .toList());
     }
 
     Connection asRoot(HostSpec host, Duration scriptTimeout) {
         var login = admin(host);
         return first(adminSettings(login.user()).stream()
-                .<Supplier<Connection>>map(settings -> () -> ShellSession.open(settings, login, scriptTimeout))
+                .sorted(Comparator.comparing(
+                        settings -> !settings.identityFile().equals(acceptedKeys.get(host.address()))))
+                .<Supplier<Connection>>map(settings -> () -> {
+                    var connection =
+                            ShellSession.open(settings, login, host.ssh().names(), scriptTimeout);
+                    if (connection instanceof Connection.Opened) {
+                        acceptedKeys.put(host.address(), settings.identityFile());
+                    }
+                    return connection;
+                })
                 .toList());
     }
 
     Login admin(HostSpec host) {
         return new Login(
                 options.adminUser().or(() -> host.ssh().user()).orElse(operator.name()),
-                host.ssh().host().orElse(host.name()),
+                host.sshHost(),
                 host.ssh().port().orElse(orchestrator.port()));
     }
 
@@ -83,7 +97,8 @@ record Logins(SshSettings orchestrator, Options options, Account operator) {
                 SshSettings.of(orchestrator.user(), orchestrator.port(), orchestrator.identityFile(), knownHosts)
                         .with(orchestrator.access()),
                 options,
-                operator);
+                operator,
+                acceptedKeys);
     }
 
     /** If none works, the outcome is that of the first. */
@@ -120,6 +135,7 @@ record Logins(SshSettings orchestrator, Options options, Account operator) {
                 subject,
                 "ssh",
                 why,
-                "check that the host is up and runs sshd; ansible_host and ansible_port set another address and port");
+                "check that the host is up and runs sshd; ansible_host and ansible_port set another address and port."
+                        + " After refused logins, OpenSSH 9.8 and later drop connections for 15 s or more");
     }
 }

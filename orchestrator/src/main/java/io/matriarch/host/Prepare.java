@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -82,7 +83,8 @@ public final class Prepare {
         if (installation.isEmpty()) {
             return new Result(Stage.REFUSED, 0, findings);
         }
-        var logins = new Logins(installation.get().ssh(), options, Account.invoking(options.environment()));
+        var logins = new Logins(
+                installation.get().ssh(), options, Account.invoking(options.environment()), new ConcurrentHashMap<>());
         try (var trust = new HostKeyTrust(logins, request.acceptNewHostKeys())) {
             return new Prepare(request, installation.get(), trust).run();
         }

@@ -67,7 +67,7 @@ record Topology(List<HostSpec> hosts, List<List<String>> etcdGroups) {
         var before = Optional.ofNullable(hosts.get(spec.address()));
         var instances = new ArrayList<>(before.map(HostSpec::instances).orElse(List.of()));
         instances.add(instance);
-        var ssh = before.map(HostSpec::ssh).orElseGet(() -> SshOptions.of(instance.settings()));
+        var ssh = before.map(HostSpec::ssh).orElseGet(() -> SshOptions.of(instance.settings(), spec.address()));
         hosts.put(spec.address(), new HostSpec(spec.address(), ssh, instances, Optional.empty()));
     }
 

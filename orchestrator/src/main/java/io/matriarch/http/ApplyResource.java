@@ -20,6 +20,7 @@ import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.SecretSource;
 import io.matriarch.inventory.TlsDefaults;
 import io.matriarch.inventory.UnsaidBackups;
+import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.protocol.access.Attribution;
@@ -92,7 +93,8 @@ final class ApplyResource {
         var by = call.attribution();
         var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
         var after = request.after().orElse("");
-        return journal.async(() -> read(request))
+        return gateway.all()
+                .thenCompose(views -> journal.async(() -> read(request, placements.lookup(call.caller(), views))))
                 .thenCompose(inventory -> placements.ofClusters(
                         call.caller(),
                         inventory.clusters().values(),
@@ -114,12 +116,13 @@ final class ApplyResource {
     }
 
     /** One at a time, because the limits bound the memory and the time of one reading. */
-    static synchronized Inventory read(ApplyRequest request) {
+    static synchronized Inventory read(ApplyRequest request, HostLookup lookup) {
         return switch (InventoryParser.parse(
                 Shown.of(request.file()),
                 request.text(),
                 request.files().orElseGet(TreeMap::new),
-                SecretSource.of(request.secrets().orElseGet(TreeMap::new)))) {
+                SecretSource.of(request.secrets().orElseGet(TreeMap::new)),
+                lookup)) {
             case InventoryReading.Accepted accepted ->
                 request.strict().orElse(false) ? withoutUnknownKeys(accepted.inventory()) : accepted.inventory();
             case InventoryReading.Refused refused -> throw refused(refused.errors());

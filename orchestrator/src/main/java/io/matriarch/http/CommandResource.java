@@ -141,16 +141,20 @@ final class CommandResource {
     }
 
     private CompletionStage<HttpResponse> place(Call call, Placements placements) {
-        var command = addInstance(call);
-        return placements.ofInstance(
-                call.caller(), command.instance(), () -> carryOut(_ -> command).handle(call));
+        var body = Bodies.read(call.allowing(), AddInstanceRequest.class);
+        return placements
+                .resolved("/address", List.of(body.address()))
+                .thenApply(hosts -> addInstance(call, body, hosts.getFirst()))
+                .thenCompose(command -> placements.ofInstance(
+                        call.caller(),
+                        command.instance(),
+                        () -> carryOut(_ -> command).handle(call)));
     }
 
-    private static ClusterCommand.AddInstance addInstance(Call call) {
-        var body = Bodies.read(call.allowing(), AddInstanceRequest.class);
+    private static ClusterCommand.AddInstance addInstance(Call call, AddInstanceRequest body, String host) {
         var role = body.role().map(CommandResource::role).orElse(DeclaredRole.REPLICA);
         var id = checked("/seq", body.seq(), call.cluster()::instance);
-        var address = checked("/address", body.address(), NodeAddress::new);
+        var address = checked("/address", host, NodeAddress::new);
         if (!address.isOfOneMachine()) {
             throw Bodies.invalid("/address", "expected the unicast address of a host, not %s".formatted(address));
         }

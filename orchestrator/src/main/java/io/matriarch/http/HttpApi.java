@@ -11,6 +11,7 @@ import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.runtime.internal.HostAliases;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetAddress;

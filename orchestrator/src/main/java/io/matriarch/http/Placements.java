@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.inventory.InventoryError;
+import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -14,8 +15,10 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.HostLine;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.internal.HostAliases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -107,6 +110,37 @@ final class Placements {
         this.gateway = gateway;
         this.journal = journal;
         this.aliases = aliases;
+    }
+
+    /** For reading an inventory of this caller. */
+    HostLookup lookup(Caller caller, List<ClusterView> views) {
+        return new HostLookup(
+                aliases::addresses,
+                views.stream()
+                        .map(ClusterView::state)
+                        .filter(state -> caller.mayAccess(state.name()))
+                        .toList());
+    }
+
+    /** The hosts of a request, with each name replaced by its address. Fails with a {@link Rejection} for a name that has not just one. */
+    CompletionStage<List<String>> resolved(String path, List<String> hosts) {
+        return journal.async(() -> {
+            var answers =
+                    aliases.addresses(hosts.stream().filter(HostLine::isName).toList());
+            return hosts.stream()
+                    .map(host ->
+                            HostLine.isName(host) ? single(path, host, answers.getOrDefault(host, List.of())) : host)
+                    .toList();
+        });
+    }
+
+    private static String single(String path, String name, List<String> answers) {
+        return HostLookup.single(HostLookup.usable(name, answers))
+                .orElseThrow(() -> Bodies.invalid(
+                        path,
+                        "expected an IP address, or a host name with one address that other hosts can use; %s %s"
+                                .formatted(name, answers.isEmpty() ? HostLookup.UNRESOLVED : "resolves to " + answers)))
+                .value();
     }
 
     /** For {@code apply} and {@code adopt}. Fails with a {@link Rejection} outside the caller's scope. */

@@ -1,6 +1,7 @@
 package io.matriarch.inventory;
 
 import io.matriarch.protocol.spec.AccessRule.Line;
+import io.matriarch.protocol.spec.HostLine;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,6 +125,13 @@ final class AccessLine {
         return isAddress(address)
                 && prefix.matches("[0-9]{1,3}")
                 && Integer.parseInt(prefix) <= (address.contains(":") ? 128 : 32);
+    }
+
+    /** Whether the address of a line is a host name, or a suffix such as {@code .example.com}. */
+    static boolean isHostName(String address) {
+        return (address.startsWith(".") || HostLine.isName(address))
+                && !SPECIAL_ADDRESSES.contains(address)
+                && !address.equals(Line.MEMBERS);
     }
 
     /** The network of one address, or the network that it is. */

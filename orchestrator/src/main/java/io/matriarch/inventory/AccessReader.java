@@ -4,6 +4,7 @@ import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessRule.Line;
 import io.matriarch.protocol.spec.AccessRule.Scope;
 import io.matriarch.protocol.spec.AccessSpec;
+import io.matriarch.protocol.spec.HostLine;
 import io.matriarch.protocol.spec.PrivateNetworks;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ final class AccessReader {
     private static final List<String> OF_POOLER =
             List.of("trust", "reject", "md5", "password", PASSWORD, "peer", "cert");
     private static final String ADDRESS_RULE =
-            "addr must be local, localhost, admin, infra, cluster, intra, world, an address or a network";
+            "addr must be local, localhost, admin, infra, cluster, intra, world, an address, a network or a host name";
     private static final String METHOD_RULE =
             "auth must be deny, trust, pwd, sha, md5, ssl, ssl-sha, ssl-md5, cert, os, ident or peer; peer"
                     + " requires addr local or localhost, cert requires any other addr";
@@ -52,12 +53,12 @@ final class AccessReader {
     private record Ordered(long order, AccessRule rule) {}
 
     AccessSpec ofPostgres() {
-        return read("pg_default_hba_rules", "pg_hba_rules");
+        return read("pg_default_hba_rules", "pg_hba_rules", false);
     }
 
     /** It knows groups of roles as little as some of the methods; such lines are left out, as it would do. */
     AccessSpec ofPooler() {
-        var all = read("pgb_default_hba_rules", "pgb_hba_rules");
+        var all = read("pgb_default_hba_rules", "pgb_hba_rules", true);
         var understood = all.rules().stream()
                 .map(rule -> new AccessRule(
                         rule.title(),
@@ -82,12 +83,12 @@ final class AccessReader {
                 && !line.type().contains("gss");
     }
 
-    private AccessSpec read(String common, String own) {
+    private AccessSpec read(String common, String own, boolean ofPooler) {
         var defaults = host.get(common);
         var rules = Stream.of(defaults, host.get(own))
                 .flatMap(Optional::stream)
                 .flatMap(value -> reader.list(value, "must be a list of rules").stream())
-                .flatMap(item -> rule(item).stream())
+                .flatMap(item -> rule(item, ofPooler).stream())
                 .sorted(Comparator.comparing(Ordered::order))
                 .map(Ordered::rule)
                 .toList();
@@ -122,7 +123,7 @@ final class AccessReader {
         return reader.text(at, INTRANET_RULE).flatMap(AccessLine::network).or(() -> reader.refuse(at, INTRANET_RULE));
     }
 
-    private Optional<Ordered> rule(Value item) {
+    private Optional<Ordered> rule(Value item, boolean ofPooler) {
         var fields = RecordFields.ofMapping(reader, item, "pg_hba_rules", FIELDS);
         if (fields.isEmpty()) {
             return Optional.empty();
@@ -136,7 +137,7 @@ final class AccessReader {
                         "order must be an integer from 0 to 1000000; rules with a lower order come first"))
                 .orElse(LAST);
         var title = rule.text("title").orElse("").replaceAll("\\s+", " ");
-        var lines = rule.get("rules").isPresent() ? written(rule) : composed(rule);
+        var lines = rule.get("rules").isPresent() ? written(rule, ofPooler) : composed(rule);
         reader.findings().budget().read(lines.size());
         var scope = rule.get("role").map(this::scope).orElse(Optional.of(Scope.EVERYWHERE));
         return scope.map(where -> new Ordered(order, new AccessRule(title, where, lines)));
@@ -160,16 +161,43 @@ final class AccessReader {
         });
     }
 
-    private List<Line> written(RecordFields rule) {
+    private List<Line> written(RecordFields rule, boolean ofPooler) {
         var lines = new ArrayList<Line>();
         for (var item : rule.list("rules", "rules must be a list of pg_hba.conf lines")) {
             reader.text(item, AccessLine.RULE)
                     .map(text -> text.replaceAll("\\s#.*$", "").strip())
                     .filter(text -> !text.isEmpty() && !text.startsWith("#"))
                     .flatMap(text -> AccessLine.parse(text).or(() -> reader.refuse(item, AccessLine.RULE)))
-                    .ifPresent(lines::add);
+                    .ifPresent(line -> lines.addAll(resolved(item, line, ofPooler)));
         }
         return lines;
+    }
+
+    /** PostgreSQL looks a name up at each login, which replication must not wait for. PgBouncer knows no names. */
+    private List<Line> resolved(Value at, Line line, boolean ofPooler) {
+        var name = line.address().filter(AccessLine::isHostName);
+        if (name.isEmpty()) {
+            return List.of(line);
+        }
+        var networks = ofPooler
+                        || line.users()
+                                .equals(ReplicationRole.read(host, reader).value())
+                ? reader.addresses().networks(at, name.get())
+                : List.<String>of();
+        if (networks.isEmpty()) {
+            reader.findings()
+                    .adjusted(
+                            at,
+                            ofPooler
+                                    ? "PgBouncer ignores this line: "
+                                            + reader.addresses().problem(name.get())
+                                    : "PostgreSQL asks DNS at each login that reaches this line; a name in addr is resolved only by apply");
+            return List.of(line);
+        }
+        return networks.stream()
+                .map(network ->
+                        new Line(line.type(), line.databases(), line.users(), Optional.of(network), line.method()))
+                .toList();
     }
 
     private List<Line> composed(RecordFields rule) {
@@ -247,16 +275,37 @@ final class AccessReader {
             case "admin" ->
                 host.get("admin_ip")
                         .flatMap(Value::text)
-                        .flatMap(AccessLine::network)
-                        .map(List::of)
+                        .map(admin -> ofHost(at, admin, "admin_ip must be an address or a host name"))
                         .orElseGet(() -> refused(at, "addr admin requires admin_ip, which is not set"));
             case "infra" ->
-                infra.stream().flatMap(one -> AccessLine.network(one).stream()).toList();
+                infra.stream().flatMap(one -> ofInfra(at, one).stream()).toList();
             case "cluster" -> List.of(Line.MEMBERS);
             case "intra", "intranet" -> intranet();
             case "world", "all" -> List.of("0.0.0.0/0", "::/0");
-            default -> AccessLine.network(address).map(List::of).orElseGet(() -> refused(at, ADDRESS_RULE));
+            default -> ofHost(at, address, ADDRESS_RULE);
         };
+    }
+
+    private List<String> ofHost(Value at, String text, String rule) {
+        var networks = reader.addresses().networks(at, text);
+        return networks.isEmpty()
+                ? refused(
+                        at,
+                        HostLine.isName(text) ? rule + "; " + reader.addresses().problem(text) : rule)
+                : networks;
+    }
+
+    /** No error: the group may have names that only Ansible can resolve. */
+    private List<String> ofInfra(Value at, String member) {
+        var networks = reader.addresses().networks(at, member);
+        if (networks.isEmpty()) {
+            reader.findings()
+                    .adjusted(
+                            at,
+                            "this rule leaves out a host of the group infra: "
+                                    + reader.addresses().problem(member));
+        }
+        return networks;
     }
 
     private List<String> refused(Value at, String rule) {

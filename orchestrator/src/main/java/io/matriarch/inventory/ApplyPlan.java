@@ -15,6 +15,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -293,11 +294,18 @@ public record ApplyPlan(List<PlanStep> steps) {
                             .map(instance -> instance.spec().address())
                     : Optional.<NodeAddress>empty();
             present.filter(address -> !address.equals(declared.address()))
-                    .ifPresent(address -> add(
-                            declared.id().value(),
-                            declared.address().value(),
-                            "an instance cannot move to another host; it is on %s, remove it first"
-                                    .formatted(address)));
+                    .ifPresent(
+                            address -> add(
+                                    declared.id().value(),
+                                    declared.address().value(),
+                                    "an instance cannot move to another host; it is on %s, %s"
+                                            .formatted(
+                                                    address,
+                                                    HostNames.of(state.settings())
+                                                                    .namesOf(address)
+                                                                    .isEmpty()
+                                                            ? "remove it first"
+                                                            : "so correct DNS, set ansible_host to that address, or remove it first")));
             var tenant = tenants.get(declared.address());
             if (tenant != null && !tenant.equals(declared.id()) && !present.equals(Optional.of(declared.address()))) {
                 add(declared.id().value(), declared.address().value(), "this host already runs %s".formatted(tenant));

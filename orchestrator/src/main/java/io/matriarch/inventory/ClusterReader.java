@@ -40,9 +40,13 @@ final class ClusterReader {
     SortedMap<ClusterName, DeclaredCluster> read(List<HostVariables> hosts, GroupGraph graph) {
         var members = new TreeMap<String, List<Identity>>();
         var addresses = new TreeMap<String, Value>();
-        var virtualAddresses = new VirtualAddresses(
-                reader.findings(),
-                hosts.stream().map(HostVariables::host).collect(Collectors.toCollection(TreeSet::new)));
+        // First, so that an access rule with the name of one of these hosts gets the host's one address.
+        var nodes = hosts.stream()
+                .map(host -> Identity.isClaimedBy(host)
+                        ? reader.addresses().resolved(host.name(), host.host(), Identity.ADDRESS_RULE)
+                        : host.host())
+                .collect(Collectors.toCollection(TreeSet::new));
+        var virtualAddresses = new VirtualAddresses(reader.findings(), nodes);
         for (var host : hosts) {
             if (!Identity.isClaimedBy(host)) {
                 continue;
@@ -107,6 +111,7 @@ final class ClusterReader {
                 leader, members, settings.read(leader.host()).settings().port()));
         var ownPasswords = primary.map(leader -> new OwnPasswords(reader).of(leader.host()));
         if (primary.isEmpty() || reader.findings().anyErrors()) {
+            primary.ifPresent(leader -> new RestLogin(reader).readPassword(leader.host()));
             return Optional.empty();
         }
         var cluster = new ClusterName(name);

@@ -22,8 +22,8 @@ record Identity(
         Optional<Integer> seq,
         Optional<DeclaredRole> role) {
 
-    private static final String ADDRESS_RULE =
-            "a PostgreSQL host must be an IP address, such as 10.10.10.11, not a host name, a range or an address with a port";
+    static final String ADDRESS_RULE =
+            "a PostgreSQL host must be an IP address, such as 10.10.10.11, or a host name, not a range or an address with a port";
     private static final String SEQ_RULE = "pg_seq must be a non-negative integer, unique in its cluster";
     private static final String ROLE_RULE = "pg_role must be one of primary, replica, offline, delayed";
 
@@ -55,7 +55,8 @@ record Identity(
     }
 
     static Optional<NodeAddress> address(Value value, TypedReader reader, String rule) {
-        return reader.named(value, rule, NodeAddress::new)
+        return reader.named(
+                        value, rule, text -> new NodeAddress(reader.addresses().resolved(value, text, rule)))
                 .filter(NodeAddress::isOfOneMachine)
                 .or(() -> reader.refuse(value, rule));
     }

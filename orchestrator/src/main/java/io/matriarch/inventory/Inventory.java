@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * A whole inventory, checked.
  *
  * @param file the name its text came under
- * @param etcdEndpoints {@code http://ip:port} of each host in the group {@code etcd}, in the order of the file
+ * @param etcdEndpoints {@code http://ip:port} of each host in the group {@code etcd}, in the order of the file; {@code #name} follows for a host name
  * @param notices what people should hear of
  */
 public record Inventory(

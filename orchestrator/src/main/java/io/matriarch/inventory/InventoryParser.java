@@ -2,6 +2,7 @@ package io.matriarch.inventory;
 
 import io.matriarch.inventory.InventoryReading.Accepted;
 import io.matriarch.inventory.InventoryReading.Refused;
+import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.inventory.yaml.YamlReading;
@@ -35,9 +36,15 @@ public final class InventoryParser {
 
     /** The same for an inventory that may refer to secrets. */
     public static InventoryReading parse(String file, String text, Map<String, String> files, SecretSource secrets) {
+        return parse(file, text, files, secrets, HostLookup.NONE);
+    }
+
+    /** The same for one that may have host names. Blocks while they are resolved. */
+    public static InventoryReading parse(
+            String file, String text, Map<String, String> files, SecretSource secrets, HostLookup lookup) {
         return switch (YamlReader.read(text)) {
             case YamlReading.Malformed malformed -> refused(file, malformed);
-            case YamlReading.Document document -> read(file, document.root(), files, secrets);
+            case YamlReading.Document document -> read(file, document.root(), files, secrets, lookup);
         };
     }
 
@@ -52,39 +59,57 @@ public final class InventoryParser {
                 .toList());
     }
 
-    private static InventoryReading read(String file, YamlNode root, Map<String, String> files, SecretSource secrets) {
+    private static InventoryReading read(
+            String file, YamlNode root, Map<String, String> files, SecretSource secrets, HostLookup lookup) {
+        var answers = new TreeMap<String, List<String>>();
         try {
-            return read(file, root, files, secrets, new Findings(file));
+            // Some values are read only when no others have errors, so the second reading can find further names.
+            while (true) {
+                var findings = new Findings(file);
+                var addresses = new HostAddresses(findings, answers);
+                var reading = read(file, root, new TypedReader(findings, files, secrets, addresses), lookup);
+                if (addresses.unasked().isEmpty()) {
+                    return reading;
+                }
+                var found = lookup.resolver().apply(addresses.unasked());
+                addresses.unasked().forEach(name -> answers.put(name, found.getOrDefault(name, List.of())));
+            }
         } catch (ReadingBudget.Exceeded exceeded) {
             return new Refused(List.of(new InventoryError(file, "", 0, "", String.valueOf(exceeded.getMessage()))));
         }
     }
 
-    private static InventoryReading read(
-            String file, YamlNode root, Map<String, String> files, SecretSource secrets, Findings findings) {
-        var reader = new TypedReader(findings, files, secrets);
+    private static InventoryReading read(String file, YamlNode root, TypedReader reader, HostLookup lookup) {
+        var findings = reader.findings();
         var graph = GroupGraph.of(GroupReader.read(root, reader), findings);
         if (graph.isEmpty()) {
             return new Refused(findings.errors());
         }
         reportKeys(graph.get(), findings);
         var hosts = HostVariables.all(graph.get(), findings);
+        reader.addresses().learn(hosts, lookup.current());
+        var etcd = etcdEndpoints(graph.get(), hosts, reader);
         var clusters =
                 new ClusterReader(reader, List.copyOf(graph.get().hostsOf(INFRA).keySet())).read(hosts, graph.get());
-        var etcd = etcdEndpoints(graph.get(), hosts, reader);
+
         var names = new HostLineReader(reader).read(hosts);
         return findings.anyErrors()
                 ? new Refused(findings.errors())
-                : new Accepted(new Inventory(file, in(etcd, names, clusters), etcd, findings.notices()));
+                : new Accepted(
+                        new Inventory(file, in(etcd, names, clusters, reader.addresses()), etcd, findings.notices()));
     }
 
     private static SortedMap<ClusterName, DeclaredCluster> in(
-            List<String> etcd, Optional<List<HostLine>> names, SortedMap<ClusterName, DeclaredCluster> clusters) {
+            List<String> etcd,
+            Optional<List<HostLine>> names,
+            SortedMap<ClusterName, DeclaredCluster> clusters,
+            HostAddresses addresses) {
         var placed = new TreeMap<>(clusters);
         placed.replaceAll((name, cluster) -> cluster.with(cluster.spec()
                 .settings()
-                .withEtcdEndpoints(etcd)
+                .withEtcdEndpoints(addresses.etcdOf(name, etcd))
                 .withPeriphery(cluster.spec().settings().around().withNames(names))));
+        placed.replaceAll((_, cluster) -> addresses.recordedIn(cluster));
         return placed;
     }
 
@@ -107,8 +132,9 @@ public final class InventoryParser {
                 continue;
             }
             var port = host.get("etcd_port").flatMap(reader::port).orElse(DEFAULT_ETCD_PORT);
-            Identity.address(host.name(), reader, "a host in the group etcd must be an IP address")
-                    .ifPresent(address -> endpoints.add("http://%s:%d".formatted(address.inUrl(), port)));
+            var name = HostLine.isName(host.host()) ? "#" + host.host() : "";
+            Identity.address(host.name(), reader, "a host in the group etcd must be an IP address or a host name")
+                    .ifPresent(address -> endpoints.add("http://%s:%d%s".formatted(address.inUrl(), port, name)));
         }
         return endpoints;
     }

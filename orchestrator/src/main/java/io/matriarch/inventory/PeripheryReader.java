@@ -17,6 +17,7 @@ import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What a cluster has around PostgreSQL. */
 final class PeripheryReader {
@@ -167,7 +168,7 @@ final class PeripheryReader {
             case "primary" -> Optional.of(new DnsSpec("", Target.LEADER, Optional.empty()));
             case "none" -> Optional.of(new DnsSpec("", Target.NOWHERE, Optional.empty()));
             default ->
-                address(text)
+                address(reader.addresses().resolved(at, text, rule))
                         .map(fixed -> new DnsSpec("", Target.FIXED, Optional.of(fixed)))
                         .or(() -> reader.refuse(at, rule));
         });
@@ -188,7 +189,9 @@ final class PeripheryReader {
                 .filter(value -> !TypedReader.isNull(value))
                 .flatMap(at -> reader.text(at, rule).flatMap(text -> {
                     try {
-                        return Optional.of(new ListenSpec(List.of(text.strip().split("\\s*,\\s*", -1))));
+                        return Optional.of(new ListenSpec(Stream.of(text.strip().split("\\s*,\\s*", -1))
+                                .map(word -> reader.addresses().resolved(at, word, rule))
+                                .toList()));
                     } catch (IllegalArgumentException noAddress) {
                         return reader.refuse(at, rule);
                     }
@@ -212,6 +215,7 @@ final class PeripheryReader {
         var rule = "pg_vip_address must be an IPv4 address with a prefix length, such as 10.10.10.2/24";
         return reader.text(at, rule).flatMap(text -> {
             var parts = text.split("/", -1);
+            parts[0] = reader.addresses().resolved(at, parts[0], rule);
             if (parts.length != 2 || !parts[0].contains(".") || !parts[1].matches("[12]?[0-9]|3[0-2]")) {
                 return reader.refuse(at, rule);
             }

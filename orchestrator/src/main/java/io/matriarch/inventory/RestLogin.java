@@ -40,6 +40,11 @@ final class RestLogin {
         return password.map(next::withRestPassword).orElse(next);
     }
 
+    /** For a client that collects the secrets of an inventory whose host names only the server can resolve. */
+    void readPassword(HostVariables primary) {
+        declared(primary, PASSWORD).ifPresent(this::password);
+    }
+
     private static Optional<Value> declared(HostVariables host, String key) {
         return host.get(key).filter(value -> !TypedReader.isNull(value));
     }

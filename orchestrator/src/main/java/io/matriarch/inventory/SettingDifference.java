@@ -8,6 +8,7 @@ import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.DrillSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -65,6 +66,12 @@ public record SettingDifference(String field, String present, String declared) {
                 Optional.of(present.etcdEndpoints()),
                 Optional.of(declared.etcdEndpoints()),
                 urls -> String.join(", ", urls),
+                differences);
+        compare(
+                "host names",
+                present.declared(NamedSetting.HOST_NAMES),
+                declared.declared(NamedSetting.HOST_NAMES),
+                text -> text,
                 differences);
         parameters(present, declared, differences);
         roles(present, declared, differences);

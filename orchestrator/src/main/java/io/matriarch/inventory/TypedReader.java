@@ -25,14 +25,20 @@ final class TypedReader {
     private final Findings findings;
     private final Map<String, String> files;
     private final SecretSource secrets;
+    private final HostAddresses addresses;
 
     /**
      * @param files that came along with the inventory, by the names that it has for them
      */
-    TypedReader(Findings findings, Map<String, String> files, SecretSource secrets) {
+    TypedReader(Findings findings, Map<String, String> files, SecretSource secrets, HostAddresses addresses) {
+        this.addresses = addresses;
         this.secrets = secrets;
         this.findings = findings;
         this.files = files;
+    }
+
+    HostAddresses addresses() {
+        return addresses;
     }
 
     Findings findings() {

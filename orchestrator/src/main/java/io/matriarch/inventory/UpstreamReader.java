@@ -35,7 +35,7 @@ final class UpstreamReader {
      */
     Optional<UpstreamSpec> read(Identity primary, List<Identity> members, int usualPort) {
         var upstream = TagReader.upstreamOf(primary)
-                .flatMap(value -> reader.named(value, RULE, text -> parse(text, usualPort))
+                .flatMap(value -> reader.named(value, RULE, text -> parse(value, text, usualPort))
                         .filter(from -> isOutside(from, members))
                         .or(() -> reader.refuse(value, RULE)))
                 .map(from -> new UpstreamSpec(
@@ -48,11 +48,10 @@ final class UpstreamReader {
         return upstream;
     }
 
-    private static UpstreamSpec parse(String text, int usualPort) {
+    private UpstreamSpec parse(Value at, String text, int usualPort) {
         var parts = WITH_PORT.matcher(text);
-        return parts.matches()
-                ? new UpstreamSpec(new NodeAddress(parts.group(1)), Integer.parseInt(parts.group(2)))
-                : new UpstreamSpec(new NodeAddress(text), usualPort);
+        var host = reader.addresses().resolved(at, parts.matches() ? parts.group(1) : text, RULE);
+        return new UpstreamSpec(new NodeAddress(host), parts.matches() ? Integer.parseInt(parts.group(2)) : usualPort);
     }
 
     private static boolean isOutside(UpstreamSpec upstream, List<Identity> members) {

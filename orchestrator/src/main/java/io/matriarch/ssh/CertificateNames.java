@@ -3,6 +3,7 @@ package io.matriarch.ssh;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.protocol.spec.DnsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Periphery;
@@ -32,6 +33,11 @@ final class CertificateNames {
         around.names().orElse(List.of()).stream()
                 .filter(line -> addresses.contains(line.address()))
                 .forEach(line -> names.addAll(line.names()));
+        var recorded = HostNames.of(profile.settings());
+        addresses.stream()
+                .flatMap(address -> recorded.namesOf(address).stream())
+                .filter(HostNames::isDnsName)
+                .forEach(names::add);
         profile.settings().value(NamedSetting.TLS_NAMES).ifPresent(names::addAll);
         return List.copyOf(names);
     }

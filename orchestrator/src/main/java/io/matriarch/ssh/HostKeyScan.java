@@ -50,9 +50,14 @@ public final class HostKeyScan {
      * @param files the first that has an entry for the host decides; those that do not exist are skipped
      */
     public static Result scan(SshSettings settings, String host, int port, List<Path> files) {
+        return scan(settings, host, port, List.of(), files);
+    }
+
+    /** The same for a host whose key may be recorded under one of {@code aliases}. */
+    public static Result scan(SshSettings settings, String host, int port, List<String> aliases, List<Path> files) {
         try (var jump = client();
                 var client = client()) {
-            var verifier = new Recorder(host, port, read(files));
+            var verifier = new Recorder(host, port, read(files, host, aliases));
             client.addHostKeyVerifier(verifier);
             try {
                 connect(settings, jump, client, host, port);
@@ -83,11 +88,11 @@ public final class HostKeyScan {
         }
     }
 
-    private static List<KnownHosts> read(List<Path> files) throws SshFailure {
+    private static List<KnownHosts> read(List<Path> files, String host, List<String> aliases) throws SshFailure {
         var all = new ArrayList<KnownHosts>();
         for (var file : files) {
             if (Files.exists(file)) {
-                all.add(new KnownHosts(file, TrustedHosts.readFrom(file)));
+                all.add(new KnownHosts(file, TrustedHosts.readFrom(file).withAliases(host, aliases)));
             }
         }
         return all;

@@ -58,6 +58,11 @@ public final class ShellSession implements AutoCloseable {
      * @param scriptTimeout for each script
      */
     public static Connection open(SshSettings settings, Login login, Duration scriptTimeout) {
+        return open(settings, login, List.of(), scriptTimeout);
+    }
+
+    /** The same for a host whose key may be recorded under one of {@code aliases}. */
+    public static Connection open(SshSettings settings, Login login, List<String> aliases, Duration scriptTimeout) {
         var threads = Executors.newVirtualThreadPerTaskExecutor();
         var timed = new SshSettings(
                 settings.user(),
@@ -70,7 +75,7 @@ public final class ShellSession implements AutoCloseable {
                 KEEPALIVE,
                 settings.access());
         try {
-            var route = new SshRoute(login.host(), login.port(), login.user());
+            var route = new SshRoute(login.host(), login.port(), login.user(), aliases);
             return new Connection.Opened(new ShellSession(SshSession.connect(timed, route, threads), threads));
         } catch (SshFailure failure) {
             threads.shutdownNow();

@@ -71,7 +71,7 @@ final class SshSession implements AutoCloseable {
 
     /** Connects, verifies the host's key and logs in. */
     static SshSession connect(SshSettings settings, SshRoute route, ExecutorService threads) throws SshFailure {
-        var trusted = TrustedHosts.readFrom(settings.knownHostsFile());
+        var trusted = TrustedHosts.readFrom(settings.knownHostsFile()).withAliases(route.host(), route.aliases());
         if (!Files.isReadable(settings.identityFile())
                 && settings.access().agentSocket().isEmpty()) {
             throw new SshFailure(Reach.REFUSED, "the identity file " + settings.identityFile() + " cannot be read");

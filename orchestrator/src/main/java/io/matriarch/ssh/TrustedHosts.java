@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.PublicKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import net.schmizz.sshj.common.KeyType;
 import net.schmizz.sshj.common.SecurityUtils;
 import net.schmizz.sshj.transport.verification.HostKeyVerifier;
@@ -31,7 +33,10 @@ final class TrustedHosts implements HostKeyVerifier {
 
     private volatile Optional<String> refusal = Optional.empty();
 
-    private TrustedHosts(Path file, OpenSSHKnownHosts known) {
+    private final Map<String, List<String>> aliases;
+
+    private TrustedHosts(Path file, OpenSSHKnownHosts known, Map<String, List<String>> aliases) {
+        this.aliases = aliases;
         this.file = file;
         this.known = known;
     }
@@ -42,7 +47,7 @@ final class TrustedHosts implements HostKeyVerifier {
             throw new SshFailure(Reach.REFUSED, "the known-hosts file " + file + " cannot be read: no host is trusted");
         }
         try {
-            return new TrustedHosts(file, parse(file));
+            return new TrustedHosts(file, parse(file), Map.of());
         } catch (IOException unreadable) {
             throw new SshFailure(Reach.REFUSED, "the known-hosts file " + file + " cannot be read", unreadable);
         }
@@ -57,13 +62,26 @@ final class TrustedHosts implements HostKeyVerifier {
         return last.hosts();
     }
 
+    /** The same, where the entry of the first of these names counts if {@code host} has none. */
+    TrustedHosts withAliases(String host, List<String> names) {
+        return new TrustedHosts(file, known, Map.of(host, names));
+    }
+
+    private String recordedAs(String host, int port) {
+        return Stream.concat(Stream.of(host), aliases.getOrDefault(host, List.of()).stream())
+                .filter(name -> !algorithms(name, port).isEmpty())
+                .findFirst()
+                .orElse(host);
+    }
+
     /** Why the last key was refused. */
     Optional<String> refusal() {
         return refusal;
     }
 
     @Override
-    public boolean verify(String host, int port, PublicKey key) {
+    public boolean verify(String connected, int port, PublicKey key) {
+        var host = recordedAs(connected, port);
         // As ssh does: without an entry for this port, the entry for the host alone counts.
         synchronized (known) {
             if (known.verify(host, port, key)
@@ -85,6 +103,10 @@ final class TrustedHosts implements HostKeyVerifier {
 
     @Override
     public List<String> findExistingAlgorithms(String host, int port) {
+        return algorithms(recordedAs(host, port), port);
+    }
+
+    private List<String> algorithms(String host, int port) {
         synchronized (known) {
             var forPort = known.findExistingAlgorithms(host, port);
             return forPort.isEmpty() ? known.findExistingAlgorithms(host, STANDARD_PORT) : forPort;

@@ -133,10 +133,15 @@ final class EtcdPlannerTest {
                 .map(host -> List.of(host.ssh(), host.etcd().orElseThrow()))
                 .containsExactly(
                         List.of(
-                                new SshOptions(Optional.of("own"), Optional.of("one.example.org"), Optional.of(2222)),
+                                new SshOptions(
+                                        Optional.of("own"),
+                                        Optional.of("one.example.org"),
+                                        Optional.of(2222),
+                                        List.of()),
                                 new EtcdPorts(12379, 12380)),
                         List.of(
-                                new SshOptions(Optional.of("everywhere"), Optional.empty(), Optional.of(2222)),
+                                new SshOptions(
+                                        Optional.of("everywhere"), Optional.empty(), Optional.of(2222), List.of()),
                                 new EtcdPorts(12379, 2380)));
     }
 }

@@ -49,7 +49,7 @@ final class PreparedEtcdIT {
                 etcd: { hosts: { 127.0.0.1: { etcd_port: %d, etcd_peer_port: %d } } }
             """.formatted(freePort(), peerPort));
     private final List<String> declared = inventory.inventory().etcdEndpoints();
-    private final HostSpec host = Topology.of(inventory, Map.of()).hosts().getFirst();
+    private HostSpec host = Topology.of(inventory, Map.of()).hosts().getFirst();
     private final EtcdClientFiles files;
     private final EtcdChoice server;
     private final Instant now = Clock.systemUTC().instant();
@@ -141,6 +141,24 @@ final class PreparedEtcdIT {
         Files.delete(files.file(declared.getFirst()));
         assertThat(steps(prepare(now))).isEmpty();
         assertThat(answers(server.access(declared))).isTrue();
+    }
+
+    @Test
+    void aMemberThatGetsANameGetsACertificateForIt() throws Exception {
+        bootstrap(now);
+        var named = Hosts.inventory(inventory.text().replace("127.0.0.1: {", "etcd.test: { ansible_host: 127.0.0.1,"));
+        var url = server.endpoints(named.inventory().etcdEndpoints()).getFirst();
+        var probe = new EtcdProbe(server.access(declared));
+        assertThat(probe.status(url, List.of())).asString().contains("its certificate is not valid for etcd.test");
+
+        host = Topology.of(named, Map.of()).hosts().getFirst();
+
+        assertThat(steps(prepare(now))).containsExactly("write /etc/matriarch-etcd/member.pem");
+        assertThat(steps(prepare(now))).isEmpty();
+        assertThat(probe.status(url, List.of())).isInstanceOf(EtcdStatus.Answering.class);
+        try (var lock = new EtcdLock(List.of(url), server.admission(declared), Ticker.system())) {
+            assertThat(acquire(lock)).isInstanceOf(EtcdLock.Outcome.Held.class);
+        }
     }
 
     private static EtcdChoice orchestrator(EtcdClientFiles files) {

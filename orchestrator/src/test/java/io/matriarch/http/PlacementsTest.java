@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.http.wire.ApplyRequest;
+import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -13,6 +14,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.runtime.internal.HostAliases;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,15 @@ class PlacementsTest {
     @AfterEach
     void stop() {
         api.close();
+    }
+
+    @Test
+    void aRequestMayGiveAHostByName() {
+        assertThat(placements
+                        .resolved("/hosts", List.of("db1", "10.0.0.5"))
+                        .toCompletableFuture()
+                        .join())
+                .containsExactly("10.0.0.1", "10.0.0.5");
     }
 
     @Test
@@ -112,7 +123,8 @@ class PlacementsTest {
 
     private List<Placements.Conflict> conflicts(String variables) {
         var text = DecidingApi.inventory(cluster("mine", "10.0.0.2", variables));
-        var clusters = ApplyResource.read(new ApplyRequest("test.yml", text, Optional.empty(), Optional.empty()))
+        var clusters = ApplyResource.read(
+                        new ApplyRequest("test.yml", text, Optional.empty(), Optional.empty()), HostLookup.NONE)
                 .clusters()
                 .values();
         return placements

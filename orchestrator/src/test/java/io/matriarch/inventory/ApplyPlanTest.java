@@ -339,7 +339,7 @@ class ApplyPlanTest {
         return running(spec(text));
     }
 
-    private static ClusterState running(ClusterSpec spec) {
+    static ClusterState running(ClusterSpec spec) {
         var state = ClusterState.unknown(spec.name()).evolve(new ClusterRegistered(spec.name(), spec.settings(), T0));
         for (var instance : spec.instances()) {
             state = state.evolve(new InstanceAdded(instance, T0));

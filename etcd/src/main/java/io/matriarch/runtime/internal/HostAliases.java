@@ -1,4 +1,4 @@
-package io.matriarch.http;
+package io.matriarch.runtime.internal;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -18,24 +18,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Finds the addresses behind a host's name or address, each in one spelling. */
-final class HostAliases {
+public final class HostAliases {
 
-    static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
+    public static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
     private static final int LOOKUPS_AT_ONCE = 32;
 
     /** The name service that SSH connections use. */
-    interface Resolver {
+    public interface Resolver {
         InetAddress[] resolve(String name) throws UnknownHostException;
     }
 
     private final Resolver resolver;
 
-    HostAliases(Resolver resolver) {
+    public HostAliases(Resolver resolver) {
         this.resolver = resolver;
     }
 
     /** The addresses of each host: none for a name that does not resolve, and no entry if its lookup timed out. Blocks. */
-    Map<String, List<String>> addresses(Collection<String> hosts) {
+    public Map<String, List<String>> addresses(Collection<String> hosts) {
         var found = new ConcurrentHashMap<String, List<String>>();
         var lookups = new ArrayList<Callable<Object>>();
         for (var host : new LinkedHashSet<>(hosts)) {
@@ -71,7 +71,7 @@ final class HostAliases {
     }
 
     /** One spelling for all of an address or a name. */
-    static String canonical(String host) {
+    public static String canonical(String host) {
         return literal(host).orElseGet(() -> host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""));
     }
 

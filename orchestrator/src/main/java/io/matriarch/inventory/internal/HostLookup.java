@@ -1,0 +1,54 @@
+package io.matriarch.inventory.internal;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.NodeAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Where the host names of an inventory get their addresses.
+ *
+ * @param resolver returns the addresses of each name within a deadline; a name may be missing
+ * @param current the clusters whose recorded names count where the resolver has no answer
+ */
+public record HostLookup(Function<Collection<String>, Map<String, List<String>>> resolver, List<ClusterState> current) {
+
+    /** Resolves no name. */
+    public static final HostLookup NONE = new HostLookup(_ -> new TreeMap<>(), List.of());
+
+    /** Part of the error about a name without an address. */
+    public static final String UNRESOLVED = "does not resolve";
+
+    /** Distributions list a machine's own name under these in /etc/hosts. */
+    private static final List<String> OF_ANY_MACHINE = List.of("127.0.0.1", "127.0.1.1", "0:0:0:0:0:0:0:1");
+
+    public HostLookup {
+        current = List.copyOf(current);
+    }
+
+    /** The answers for a name that lead other machines to the same host, sorted. */
+    public static List<NodeAddress> usable(String name, List<String> answers) {
+        return answers.stream()
+                .filter(answer -> !answer.contains("%") && !answer.startsWith("fe80:"))
+                .filter(answer -> name.equalsIgnoreCase("localhost") || !OF_ANY_MACHINE.contains(answer))
+                .map(NodeAddress::new)
+                .filter(NodeAddress::isOfOneMachine)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** The only IPv4 address, or without any the only IPv6 address. */
+    public static Optional<NodeAddress> single(List<NodeAddress> addresses) {
+        var ipv4 = addresses.stream()
+                .filter(address -> !address.value().contains(":"))
+                .toList();
+        return Optional.of(ipv4.isEmpty() ? addresses : ipv4)
+                .filter(all -> all.size() == 1)
+                .map(List::getFirst);
+    }
+}
