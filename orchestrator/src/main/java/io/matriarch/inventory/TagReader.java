@@ -198,17 +198,17 @@ final class TagReader {
     }
 
     /** Whom a member names, unless that is wrong, which is said where it is read. */
-    private static Optional<InstanceId> named(Identity member, List<Identity> members) {
+    private Optional<InstanceId> named(Identity member, List<Identity> members) {
         var byName = member.host()
                 .get("patroni_tags")
                 .filter(value -> value.node() instanceof Mapping)
                 .flatMap(value -> tag(Optional.of(value), Optional.of((Mapping) value.node()), "replicatefrom"))
                 .flatMap(Value::text);
-        var byAddress = member.host().get("pg_upstream").flatMap(Value::text);
+        var byAddress = member.host().get("pg_upstream").flatMap(Value::text).flatMap(reader.addresses()::find);
         return members.stream()
                 .filter(other -> byName.isPresent()
                         ? other.id().map(InstanceId::value).equals(byName)
-                        : other.address().map(NodeAddress::value).equals(byAddress) && byAddress.isPresent())
+                        : other.address().equals(byAddress) && byAddress.isPresent())
                 .flatMap(other -> other.id().stream())
                 .findFirst();
     }
