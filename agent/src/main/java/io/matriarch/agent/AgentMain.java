@@ -131,6 +131,7 @@ public final class AgentMain {
         var troubles = new Troubles();
         var gone = new CountDownLatch(1);
         var admission = new EtcdAdmission(config.etcdAccess().orElse(EtcdAccess.OPEN));
+        admission.keepAddressesIn(AgentFiles.directory(base, config.instance()));
         try (var lease = new EtcdLeaderLease(
                         config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
                 var files = open(config, usual, replaced, lease, waiting);

@@ -77,7 +77,9 @@ public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<Et
 
     /** Reads {@link #access(List)} again for each new connection. */
     public EtcdAdmission admission(List<String> declared) {
-        return new EtcdAdmission(access, () -> access(declared));
+        var admission = new EtcdAdmission(access, () -> access(declared));
+        prepared.ifPresent(files -> admission.keepAddressesIn(files.directory()));
+        return admission;
     }
 
     /**

@@ -73,16 +73,20 @@ final class HandoverResource {
     }
 
     private CompletionStage<HttpResponse> describe(Call call) {
-        var servers = servers(Bodies.read(call.allowing(), SurveyRequest.class));
-        return examined(() -> planner.describe(servers))
+        var request = Bodies.read(call.allowing(), SurveyRequest.class);
+        return placements
+                .resolved(
+                        "/hosts", request.hosts().stream().map(String::valueOf).toList())
+                .thenApply(hosts -> servers(request, hosts))
+                .thenCompose(servers -> examined(() -> planner.describe(servers)))
                 .thenApply(found ->
                         Answers.json(200, new SurveyBody(found.cluster().value(), found.inventory(), found.notes())));
     }
 
-    private static HandoverPlanner.Servers servers(SurveyRequest request) {
-        var addresses = request.hosts().stream()
+    private static HandoverPlanner.Servers servers(SurveyRequest request, List<String> hosts) {
+        var addresses = hosts.stream()
                 .distinct()
-                .map(host -> checked("/hosts", String.valueOf(host), NodeAddress::new))
+                .map(host -> checked("/hosts", host, NodeAddress::new))
                 .toList();
         if (addresses.isEmpty()
                 || addresses.size() > MOST_HOSTS
@@ -110,7 +114,8 @@ final class HandoverResource {
         var by = call.attribution();
         var dryRun = request.dryRun().orElse(false);
         return gateway.all()
-                .thenCompose(views -> journal.async(() -> unmanaged(ApplyResource.read(request), views)))
+                .thenCompose(views -> journal.async(() ->
+                        unmanaged(ApplyResource.read(request, placements.lookup(call.caller(), views)), views)))
                 .thenCompose(declared ->
                         placements.ofClusters(call.caller(), List.of(declared), dryRun, (_, conflicts) -> {
                             ApplyResource.refuseAny(conflicts, Shown.of(request.file()));

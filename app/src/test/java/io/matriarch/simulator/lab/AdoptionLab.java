@@ -26,13 +26,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Three hosts, an etcd, an orchestrator, and an HAProxy that checks port 8008; the databases on the hosts are the tests'. */
 final class AdoptionLab implements AutoCloseable {
 
     static final List<Integer> HOSTS = List.of(1, 2, 3);
-    static final String BIN = "/usr/lib/postgresql/15/bin";
+    static final String BIN = IntStream.rangeClosed(15, 18)
+            .mapToObj("/usr/lib/postgresql/%d/bin"::formatted)
+            .filter(bin -> Files.exists(Path.of(bin, "initdb")))
+            .findFirst()
+            .orElseThrow();
     static final int BALANCER_PORT = 5000;
 
     private static final String TOKEN = "adoption-laboratory";
