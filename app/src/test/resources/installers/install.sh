@@ -22,7 +22,7 @@ certificates() { # SUBNET
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=installer -addext keyUsage=keyCertSign -keyout ca.key -out ca.crt
     openssl genrsa -traditional -out server.key 2048
     openssl req -x509 -CA ca.crt -CAkey ca.key -key server.key -subj /CN=member -addext basicConstraints=CA:false \
-        -addext "subjectAltName=$(printf "IP:$1.%s," 11 12 13 14 15)IP:127.0.0.1" -out server.crt
+        -addext "subjectAltName=$(printf "IP:$1.%s," 11 12 13 14 15)IP:127.0.0.1,DNS:pgnode01,DNS:pgnode02,DNS:pgnode03" -out server.crt
     tar -cz ca.crt server.key server.crt | base64 -w0
 }
 
@@ -135,8 +135,11 @@ YAML
     service=(RuntimeDirectory=postgresql RuntimeDirectoryPreserve=yes WorkingDirectory=/var/lib/postgresql Restart=no)
 }
 
-# Debian's layout, with the configuration outside the data directory.
+# Debian's layout, with the configuration outside the data directory. SYNCHRONOUS=true also gives etcd by names that only the hosts know.
 autobase_member() {
+    local etcd=$subnet.1@
+    [ "${SYNCHRONOUS:-}" != true ] || etcd=pgnode0@
+    printf '%s\n' "$(each "$subnet.1@ pgnode0@" | tr , '\n')" >>/etc/hosts
     echo 'postgres ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/postgres
     pg_createcluster 17 main -- --no-sync
     find /var/lib/postgresql/17/main -mindepth 1 -delete
@@ -154,7 +157,7 @@ HBA
 namespace: /service
 scope: $scope
 name: $name
-etcd3: { hosts: '$(each "$subnet.1@:2379")', protocol: https, cacert: $tls/ca.crt, cert: $tls/server.crt, key: $tls/server.key }
+etcd3: { hosts: '$(each "$etcd:2379")', protocol: https, cacert: $tls/ca.crt, cert: $tls/server.crt, key: $tls/server.key }
 restapi: { listen: '0.0.0.0:8008', connect_address: '$address:8008', certfile: $tls/server.crt, keyfile: $tls/server.key, cafile: $tls/ca.crt,
   authentication: { username: patroni, password: rest-secret }, request_queue_size: 5 }
 tags: { nosync: false, noloadbalance: false, nofailover: false, clonefrom: false }

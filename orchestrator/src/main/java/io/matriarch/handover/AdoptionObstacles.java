@@ -86,7 +86,7 @@ final class AdoptionObstacles {
 
     private void checkUpstream(UpstreamSpec upstream, ClusterSettings settings) {
         var leader = survey.primary();
-        var host = leader.server().upstream().orElseThrow();
+        var host = leader.upstream().orElseThrow();
         refuseIf(
                 (!isName(host) && !host.equals(upstream.address().value()))
                         || !leader.server().upstreamPort().equals(Optional.of(upstream.port())),

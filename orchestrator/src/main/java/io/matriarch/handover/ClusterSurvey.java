@@ -51,7 +51,7 @@ record ClusterSurvey(List<HostSurvey> hosts) {
                                                 .asText()
                                                 .split("\\s*,\\s*", -1))
                                         .contains(upstream))
-                                .orElse(!addresses.contains(upstream)))
+                                .orElse(!addresses.contains(host.upstream().orElseThrow())))
                         .isPresent())
                 .toList();
         return primaries.isEmpty() && outside.size() == 1 ? outside : primaries;

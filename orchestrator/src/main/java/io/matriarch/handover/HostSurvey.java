@@ -29,7 +29,7 @@ record HostSurvey(
         Optional<Patroni> patroni,
         List<String> problems,
         List<String> passwordFile,
-        Optional<String> poolMode) {
+        Optional<String> poolMode, Optional<String> upstreamAddress) {
 
     private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
 
@@ -62,8 +62,11 @@ record HostSurvey(
 
     record Slot(String name, boolean logical) {}
 
-    /** @param variables what a member's own configuration means in an inventory */
-    record Carried(SortedMap<String, String> variables, Optional<Secret> restPassword, Optional<EtcdAccess> etcd) {}
+    /**
+ * @param variables what a member's own configuration means in an inventory
+ * @param addresses of etcd's host names, as the member resolves them
+ */
+    record Carried(SortedMap<String, String> variables, Optional<Secret> restPassword, Optional<EtcdAccess> etcd, Optional<SortedMap<String, String>> addresses) {}
 
     /** @param verifier of the monitoring role only */
     record Role(String name, boolean superuser, boolean hasPassword, Optional<Secret> verifier) {}
@@ -127,7 +130,7 @@ record HostSurvey(
                 Patroni.in(lines),
                 values(lines, "problem").toList(),
                 values(lines, "pgpass").toList(),
-                values(lines, "pooler").findFirst());
+                values(lines, "pooler").findFirst(), values(lines, "upstream").findFirst());
     }
 
     static Stream<String> values(List<String> lines, String key) {
@@ -135,7 +138,7 @@ record HostSurvey(
     }
 
     HostSurvey as(InstanceId other) {
-        return new HostSurvey(other, address, server, patroni, problems, passwordFile, poolMode);
+        return new HostSurvey(other, address, server, patroni, problems, passwordFile, poolMode, upstreamAddress);
     }
 
     /** Empty text for a parameter that this version does not have. */
@@ -172,7 +175,10 @@ record HostSurvey(
         return found;
     }
 
-    boolean isDelayed() {
+    /** Where it streams from: an address, if the host can resolve the name. */
+Optional<String> upstream() { return server.upstream().map(upstreamAddress::orElse); }
+
+boolean isDelayed() {
         return server.standby() && !setting("recovery_min_apply_delay").equals("0");
     }
 

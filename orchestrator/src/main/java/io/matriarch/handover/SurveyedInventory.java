@@ -1,5 +1,6 @@
 package io.matriarch.handover;
 
+import java.util.Locale;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -149,14 +150,16 @@ final class SurveyedInventory {
         }
     }
 
-    private static void addEtcd(ObjectNode groups, Patroni patroni) {
+    private void addEtcd(ObjectNode groups, Patroni patroni) {
         var hosts = JsonNodeFactory.instance.objectNode();
         for (var host : patroni.dcsHosts()) {
             var match = ETCD_HOST.matcher(host);
             if (match.matches()) {
                 var member = hosts.putObject(match.group(1).replaceAll("[\\[\\]]", ""))
                         .put("etcd_seq", hosts.size());
-                Optional.ofNullable(match.group(2)).ifPresent(port -> member.put("etcd_port", Integer.parseInt(port)));
+                // The name may be known only on the hosts. It stays for the certificate.
+survey.hosts().stream().flatMap(one -> one.patroni().flatMap(Patroni::carried).flatMap(HostSurvey.Carried::addresses).map(all -> all.get(match.group(1).toLowerCase(Locale.ROOT))).stream()).findFirst().ifPresent(address -> member.put("ansible_host", address));
+Optional.ofNullable(match.group(2)).ifPresent(port -> member.put("etcd_port", Integer.parseInt(port)));
             }
         }
         if (!hosts.isEmpty()) {
@@ -171,8 +174,7 @@ final class SurveyedInventory {
             node.put("pg_delay", host.setting("recovery_min_apply_delay"));
         }
         if (host.equals(survey.primary())) {
-            host.server()
-                    .upstream()
+            host.upstream()
                     .ifPresent(upstream -> node.put(
                             "pg_upstream",
                             upstream.contains(":")
@@ -224,8 +226,7 @@ final class SurveyedInventory {
         survey.hosts().stream()
                 .filter(other -> upstream.map(memberName(other)::equals)
                         .orElseGet(() -> !other.equals(survey.primary())
-                                && host.server()
-                                        .upstream()
+                                && host.upstream()
                                         .equals(Optional.of(other.address().value()))))
                 .findFirst()
                 .ifPresent(other -> tags.put("replicatefrom", other.instance().value()));

@@ -169,12 +169,19 @@ describe_poolers() {
     done
 }
 
+# A name may be known only on the hosts.
+describe_upstream() {
+    upstream=$(echo 'select sender_host from pg_stat_wal_receiver' | sql)
+    { getent ahostsv4 "$upstream" || getent ahosts "$upstream"; } | sed -n '1s/\([^ ]*\).*/upstream \1/p'
+}
+
 survey() {
     log_in
     describe_server
     describe_host
     describe_patroni
     describe_poolers
+    describe_upstream
     passfile=$(setting primary_conninfo | sed -n "s/.*passfile='\{0,1\}\([^' ]*\).*/\1/p")
     [ ! -r "${passfile:=$HOME/.pgpass}" ] || sed 's/^/pgpass /' "$passfile"
 }

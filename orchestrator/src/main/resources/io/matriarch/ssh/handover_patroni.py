@@ -256,6 +256,9 @@ def describe(process: "Json") -> "Json":
     found["carried"] = carried(config, cluster)
     if found["dcs"].startswith("etcd"):
         found["dcsHosts"], found["carried"]["etcd"] = etcd_of(config, dcs)
+        names = [urlsplit("//" + host).hostname or "" for host in found["dcsHosts"]]
+        usable = {name: [one for one in networks(name) if one not in (name, "127.0.1.1")] for name in names}
+        found["carried"]["addresses"] = {name: addresses[0] for name, addresses in usable.items() if addresses}
     return found
 
 

@@ -85,7 +85,7 @@ class ClusterSurveyTest {
                     dynamic,
                     List.of(members),
                     List.of(),
-                    Optional.of(new HostSurvey.Carried(variables, Optional.empty(), Optional.empty())),
+                    Optional.of(new HostSurvey.Carried(variables, Optional.empty(), Optional.empty(), Optional.empty())),
                     Optional.empty()));
         }
 
@@ -113,7 +113,7 @@ class ClusterSurveyTest {
                     patroni,
                     List.of(),
                     passwordFile,
-                    Optional.empty());
+                    Optional.empty(), Optional.empty());
         }
     }
 
