@@ -35,7 +35,7 @@ wipe() {
     pkill -KILL -u postgres || true
     ip address flush dev eth0 secondary
     find /var/lib/postgresql /run/postgresql /var/lib/etcd -mindepth 1 -delete
-    rm -rf /pg /data /etc/tls /etc/postgresql/17 /var/lib/matriarch /etc/sudoers.d/{postgres,matriarch*} /etc/patroni/* /tmp/.s.PGSQL* \
+    rm -rf /pg /data /etc/tls /etc/postgresql/17 /var/lib/matriarch /etc/sudoers.d/{postgres,*matriarch*} /etc/patroni/* /tmp/.s.PGSQL* \
         /etc/systemd/system/{,*/}matriarch*
 }
 

@@ -167,7 +167,10 @@ final class InstallersSystemIT {
     private void adopt(String scheme) throws IOException {
         writeInventory("%s://%s.12:8008".formatted(scheme, SUBNET));
         assertThat(lab.prepare("cluster.yml")).contains("nothing was changed");
-        var catalog = lab.ask(1, CATALOG);
+        if (scheme.equals("https")) {
+Files.writeString(lab.file("moved.yml"), lab.read("cluster.yml").replace("/service", "/elsewhere"));
+assertThat(lab.matriarch("adopt", "moved.yml", "--dry-run").output()).contains("vip-manager would cut its clients off"); }
+var catalog = lab.ask(1, CATALOG);
 
         unnoticed("adoption", 1, "adopt", "cluster.yml", "--timeout=3m");
 

@@ -87,6 +87,7 @@ final class AdoptionObstacles {
     private void checkUpstream(UpstreamSpec upstream, ClusterSettings settings) {
         var leader = survey.primary();
         var host = leader.upstream().orElseThrow();
+refuseIf(leader.usersFile("sslcert").isPresent(), "the leader shows its upstream a client certificate, which Matriarch cannot; let it in by password alone first");
         refuseIf(
                 (!isName(host) && !host.equals(upstream.address().value()))
                         || !leader.server().upstreamPort().equals(Optional.of(upstream.port())),

@@ -41,15 +41,16 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
                 .map(LeaderSnapshot.Stored::value);
     }
 
-    /** Those that Patroni would take for its own. The epoch stays, for it must never go back. */
-    void delete(boolean leader, boolean members) {
+    /** Those that Patroni would take for its own. The epoch stays, for it must never go back.
+ *
+ * @param members prefixes of their names
+ */
+    void delete(boolean leader, List<String> members) {
         var prefixes = new ArrayList<>(List.of(keys.standbys(), keys.ahead()));
         if (leader) {
             prefixes.add(keys.leader());
         }
-        if (members) {
-            prefixes.add(keys.prefix() + "members/");
-        }
+        members.forEach(name -> prefixes.add(keys.prefix() + "members/" + name));
         transact(prefixes.stream().<Operation>map(Operation.DeletePrefix::new).toList());
     }
 

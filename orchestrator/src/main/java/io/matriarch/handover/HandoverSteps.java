@@ -1,5 +1,8 @@
 package io.matriarch.handover;
 
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.cluster.Assignments;
 import io.matriarch.cluster.HandoverProgress.Outcome;
 import io.matriarch.cluster.HandoverWork;
@@ -50,9 +53,9 @@ public final class HandoverSteps implements HandoverWork {
             SortedMap<String, String> parameters,
             List<String> userSlots,
             boolean synchronous,
-            boolean strict,
+            Optional<Boolean> strict,
             Optional<Integer> nodeCount,
-            Optional<UpstreamSpec> upstream) {}
+            Optional<SortedMap<String, Object>> upstream) {}
 
     private final Hosts hosts;
     private final EtcdCaller.Source etcd;
@@ -217,18 +220,18 @@ public final class HandoverSteps implements HandoverWork {
         // An earlier release marks no attempt as final, but deletes the leader key.
         var mayGoBack = handover.followsSuspension()
                 && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
-        var standbysKeepKeys = !hosts.map(standbys(state), host -> stopAgent(host, handover.kind()))
-                .contains(false);
+        var keepKeys = new ArrayList<InstanceId>();
+hosts.map(standbys(state), host -> Optional.of(host.instance()).filter(_ -> stopAgent(host, handover.kind()))).forEach(id -> id.ifPresent(keepKeys::add));
         if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
         }
         // Tells another orchestrator that repeats this step that the primary may have no agent.
         hosts.each(standbys(state), host -> hosts.run(host, "make-release-final"));
-        var primaryKeepsKeys = stopAgent(first(state), handover.kind());
-        ClusterKeys.of(etcd, state.name(), state.settings())
-                .delete(!primaryKeepsKeys || !hasPrimary(state), !primaryKeepsKeys || !standbysKeepKeys);
-        leaveServers(state, handover.kind());
+        if (stopAgent(first(state), handover.kind())) { keepKeys.add(first(state).instance()); }
+var others = state.instances().keySet().stream().filter(id -> !keepKeys.contains(id)).map(MemberNames.of(state.settings())::nameOf).toList();
+ClusterKeys.of(etcd, state.name(), state.settings()).delete(keepKeys.stream().noneMatch(state::isLedBy), keepKeys.isEmpty() ? List.of("") : others);
+leaveServers(state, handover.kind());
         return new Outcome.Done();
     }
 
@@ -278,9 +281,9 @@ public final class HandoverSteps implements HandoverWork {
                 parameters,
                 userSlots,
                 state.isQuorum(),
-                settings.value(NamedSetting.SYNC_STRICT).orElseThrow(),
+                settings.declared(NamedSetting.SYNC_STRICT).flatMap(NamedSetting.SYNC_STRICT.parser()),
                 settings.value(NamedSetting.SYNC_NODE_COUNT),
-                state.upstream());
+                state.upstream().map(upstream -> standbyCluster(upstream, settings)));
         hosts.remote().store(primary, "release.json", ProtocolJson.write(changes));
         var arguments =
                 new ArrayList<>(List.of(Boolean.toString(state.rotation().isPresent() && !state.isStandby())));
@@ -290,7 +293,15 @@ public final class HandoverSteps implements HandoverWork {
         hosts.each(members(state), host -> hosts.run(host, "restore"));
     }
 
-    private void resumePatroni(ClusterState state) {
+    /** Patroni's {@code standby_cluster}; an empty value removes its key. */
+private static SortedMap<String, Object> standbyCluster(UpstreamSpec upstream, ClusterSettings settings) {
+var keys = new TreeMap<String, Object>();
+keys.put("host", upstream.address().value()); keys.put("port", upstream.port());
+keys.put("primary_slot_name", settings.declared(NamedSetting.UPSTREAM_SLOT).orElse(""));
+keys.put("recovery_min_apply_delay", upstream.delay().map(delay -> delay.toMillis() + "ms").orElse(""));
+return keys; }
+
+private void resumePatroni(ClusterState state) {
         var ours = new ArrayList<>(memberSlots(state));
         ours.removeAll(patroniSlots(members(state)));
         // A server that is seen to be stopped cannot become a second primary, so it is left to Patroni.

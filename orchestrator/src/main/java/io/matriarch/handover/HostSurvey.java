@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param problems of the host itself
  * @param passwordFile the lines of the one that its replication uses
  * @param poolMode of a PgBouncer that runs there
+ * @param keyReaders the running programs that follow Patroni's keys
  */
 record HostSurvey(
         InstanceId instance,
@@ -29,7 +30,7 @@ record HostSurvey(
         Optional<Patroni> patroni,
         List<String> problems,
         List<String> passwordFile,
-        Optional<String> poolMode, Optional<String> upstreamAddress) {
+        Optional<String> poolMode, Optional<String> upstreamAddress, List<String> keyReaders) {
 
     private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
 
@@ -130,7 +131,7 @@ record HostSurvey(
                 Patroni.in(lines),
                 values(lines, "problem").toList(),
                 values(lines, "pgpass").toList(),
-                values(lines, "pooler").findFirst(), values(lines, "upstream").findFirst());
+                values(lines, "pooler").findFirst(), values(lines, "upstream").findFirst(), values(lines, "reader").toList());
     }
 
     static Stream<String> values(List<String> lines, String key) {
@@ -138,7 +139,7 @@ record HostSurvey(
     }
 
     HostSurvey as(InstanceId other) {
-        return new HostSurvey(other, address, server, patroni, problems, passwordFile, poolMode, upstreamAddress);
+        return new HostSurvey(other, address, server, patroni, problems, passwordFile, poolMode, upstreamAddress, keyReaders);
     }
 
     /** Empty text for a parameter that this version does not have. */
@@ -209,14 +210,18 @@ boolean isDelayed() {
                 .flatMap(SslMode::of)
                 .filter(SslMode::isEncrypted)
                 .ifPresent(mode -> {
-                    var root = connectionValue("sslrootcert").filter(file -> mode.verifies() && file.startsWith("/"));
-                    variables.put(modeKey, (root.isPresent() ? mode : SslMode.REQUIRE).word());
+                    var root = Optional.ofNullable(variables().get(NamedSetting.REPLICATION_SSLROOTCERT.key())).or(() -> usersFile("sslrootcert").filter(file -> file.startsWith("/")));
+// Given a root certificate, libpq verifies the issuer in every mode.
+variables.put(modeKey, (root.isEmpty() ? SslMode.REQUIRE : mode.verifies() ? mode : SslMode.VERIFY_CA).word());
                     root.ifPresent(file -> variables.put(rootKey, file));
                 });
         return variables;
     }
 
-    /** The password of {@code role} that Patroni or this standby logs in with. */
+    /** A file in primary_conninfo, unless it is one of Matriarch's from before a release. */
+Optional<String> usersFile(String key) { return connectionValue(key).filter(file -> !file.matches(".*/secrets/(none|root\\.crt)")); }
+
+/** The password of {@code role} that Patroni or this standby logs in with. */
     Optional<Secret> replicationPassword(String role) {
         if (patroni.isPresent()) {
             return patroni.filter(own -> own.replicationUser().equals(role)).flatMap(Patroni::replicationPassword);

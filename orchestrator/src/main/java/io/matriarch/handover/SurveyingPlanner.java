@@ -126,10 +126,10 @@ public final class SurveyingPlanner implements HandoverPlanner {
                         "the key %s is held by %s, which is not the primary's Patroni; choose another pg_namespace if it belongs to another cluster"
                                 .formatted(key, holder.get()));
             } else if (holder.isEmpty() && survey.patroni().isPresent()) {
-                notes.add(
-                        "Patroni's leader key is not %s in this cluster's etcd; point vip-manager, confd and patronictl there, or they lose the primary"
-                                .formatted(key));
-            }
+                var moved = "Patroni's leader key is not %s in this cluster's etcd".formatted(key);
+notes.add(moved + "; point vip-manager, confd and patronictl there, or they lose the primary");
+survey.hosts().stream().flatMap(host -> host.keyReaders().stream()).distinct().forEach(reader -> obstacles.add("%s, so %s would cut its clients off; keep Patroni's etcd, namespace and scope, or stop %2$s and reconfigure it afterwards".formatted(moved, reader)));
+}
         } catch (HandoverFailure unreachable) {
             obstacles.addAll(unreachable.reasons());
             if (!spec.settings().usesExternalEtcd()

@@ -18,16 +18,15 @@ record PatroniHost(NodeLayout layout, HostFacts facts) {
         return facts.answer("patroni", String.valueOf(instance.settings().restPort()));
     }
 
-    /** An adoption stops Patroni for good, and a release starts it again. */
+    /** An adoption stops Patroni for good, and a release starts it again. In sudo the last rule wins, and an installer's may ask for a password. */
     Plan plan(HostSpec.Instance instance) {
         return unit(instance)
                 .filter(unit -> unit.matches("[\\w.@-]+\\.service"))
                 .map(unit -> new AgentUnit.RootFile(
-                        "/etc/sudoers.d/matriarch-patroni-" + instance.id(),
+                        "/etc/sudoers.d/zz-matriarch-" + instance.id(),
                         "440",
-                        Stream.of("disable --now", "enable --now", "start")
-                                .map(verb -> "%s ALL=(root) NOPASSWD: /usr/bin/systemctl %s %s\n"
-                                        .formatted(layout.user(), verb, unit))
+                        Stream.of("disable --now " + unit, "enable --now " + unit, "start " + unit, "start " + layout.unit(instance).name(), "restart " + layout.unit(instance).name())
+                                .map(arguments -> "%s ALL=(root) NOPASSWD: /usr/bin/systemctl %s\n".formatted(layout.user(), arguments))
                                 .collect(Collectors.joining())))
                 .filter(_ -> !facts.has(
                         "patroni-sudo", String.valueOf(instance.settings().restPort())))

@@ -169,6 +169,13 @@ describe_poolers() {
     done
 }
 
+# Programs that follow Patroni's keys. They run as root, so their network namespace shows only in the inodes of /proc/net.
+describe_readers() {
+    grep -sxE 'vip-manager|confd' /proc/[0-9]*/comm | while IFS=: read -r file name; do
+        [ "$(stat -c %i "${file%/comm}/net/dev" 2>/dev/null)" != "$(stat -c %i /proc/self/net/dev)" ] || echo "reader $name"
+    done
+}
+
 # A name may be known only on the hosts.
 describe_upstream() {
     upstream=$(echo 'select sender_host from pg_stat_wal_receiver' | sql)
@@ -182,6 +189,7 @@ survey() {
     describe_patroni
     describe_poolers
     describe_upstream
+    describe_readers
     passfile=$(setting primary_conninfo | sed -n "s/.*passfile='\{0,1\}\([^' ]*\).*/\1/p")
     [ ! -r "${passfile:=$HOME/.pgpass}" ] || sed 's/^/pgpass /' "$passfile"
 }

@@ -158,6 +158,8 @@ def networks(entry: str) -> "list[str]":
 def ssl_variables(login: "Json") -> "Json":
     """Given a root certificate, libpq verifies the issuer in every mode."""
     root = os.path.abspath(login.get("sslrootcert") or os.path.expanduser("~/.postgresql/root.crt"))
+    if login.get("sslrootcert") == "system":
+        root = ssl.get_default_verify_paths().cafile
     mode = "verify-ca" if login.get("sslmode") == "require" and os.path.exists(root) else login.get("sslmode")
     if mode in ("verify-ca", "verify-full"):
         return {"pg_replication_sslmode": mode, "pg_replication_sslrootcert": root}
@@ -182,6 +184,7 @@ def carried(config: "Json", cluster: "Cluster") -> "Json":
         if rest.get("allowlist_include_members"):
             allowed += [urlsplit(member.api_url).hostname for member in cluster.members]
         allowlist = ",".join(sorted({network for entry in allowed for network in networks(entry)}))
+        allowlist = allowlist or ("127.0.0.1" if allowed else "")
         variables.update(patroni_username=user, patroni_keep_password="true", patroni_allowlist=allowlist)
     return {
         "variables": {key: str(value) for key, value in variables.items() if value},
@@ -335,8 +338,10 @@ def reset() -> None:
     if unknown:
         dynamic["ignore_slots"] = ignored + [slot for slot in unknown if slot not in ignored]
     if now["synchronous"]:
-        dynamic["synchronous_mode"] = dynamic.get("synchronous_mode") or True
-        dynamic["synchronous_mode_strict"] = now["strict"]
+        if not dynamic.get("synchronous_mode"):
+            dynamic.update(synchronous_mode=True, synchronous_mode_strict=True)
+        if now.get("strict") is not None:
+            dynamic["synchronous_mode_strict"] = now["strict"]
         if now.get("nodeCount"):
             dynamic["synchronous_node_count"] = now["nodeCount"]
     elif not now.get("upstream") and dynamic.get("synchronous_mode"):
@@ -344,9 +349,10 @@ def reset() -> None:
     # Patroni would demote a standby cluster that has been promoted.
     standby = dynamic.pop("standby_cluster", None) or {}
     if now.get("upstream"):
-        host, port = now["upstream"]["address"], now["upstream"]["port"]
-        is_named = any(host in networks(name.strip()) for name in str(standby.get("host", "")).split(","))
-        dynamic["standby_cluster"] = dict(standby, host=standby["host"] if is_named else host, port=port)
+        wanted = now["upstream"]
+        if any(wanted["host"] in networks(name.strip()) for name in str(standby.get("host", "")).split(",")):
+            del wanted["host"]
+        dynamic["standby_cluster"] = {key: value for key, value in dict(standby, **wanted).items() if value != ""}
     dcs = connect(configuration(saved()))
     cluster = dcs.get_cluster()
     if cluster.initialize != now["system"]:
@@ -387,16 +393,22 @@ def stand_in() -> None:
     sys.path.append(str(ADOPTED))
     module = importlib.import_module("handover_stand_in")
     server = module.StandIn(config, host, Path(DATA), STAND_IN)
-    module.start(server, lambda: connect(dict(config, ttl=30)), takes_hook(saved()), "etcd3" in config)
+    module.start(server, lambda: connect(dict(config, ttl=30, loop_wait=1)), takes_hook(saved()), "etcd3" in config)
 
 
-def free_port() -> None:
-    """Ends the stand-in, unless Patroni is going to. That gets one attempt."""
-    words = STAND_IN.read_text() if STAND_IN.exists() else None
-    if words and "hook" in words:
-        STAND_IN.write_text(words.replace("hook", ""))
-    elif words is not None:
+def launch_past_stand_in() -> None:
+    """Ends the stand-in first, unless Patroni is going to. A Patroni that loads the hook puts the word back."""
+    words = STAND_IN.read_text() if STAND_IN.exists() else ""
+    if "hook" in words:
+        STAND_IN.write_text(words.replace("hook\n", ""))
+    elif STAND_IN.exists():
         STAND_IN.unlink()
+    try:
+        launch(saved())
+    except (OSError, subprocess.CalledProcessError):
+        if STAND_IN.exists():
+            STAND_IN.write_text(words)
+        raise
 
 
 def start(leads: bool) -> None:
@@ -407,8 +419,7 @@ def start(leads: bool) -> None:
         if leads and Path(DATA, "standby.signal").exists() and dcs.get_cluster().leader is None:
             # In pause mode the leader of a standby cluster does not take a free key.
             dcs.attempt_to_acquire_leader()
-        free_port()
-        launch(saved())
+        launch_past_stand_in()
     name = config["name"]
     leads = leads or not Path(DATA, "standby.signal").exists()
 

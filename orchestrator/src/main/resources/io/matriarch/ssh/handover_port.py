@@ -5,6 +5,7 @@ this into the user's Python programs. It does nothing until one of them binds th
 """
 
 import os
+import re
 import socketserver
 import time
 
@@ -24,3 +25,8 @@ def ask_before_binding(marker: str, network: str, address: "tuple[str, int]") ->
 
     if os.readlink("/proc/self/ns/net") == network:
         socketserver.TCPServer.server_bind = server_bind  # type: ignore[assignment]
+        with open("/proc/self/cmdline", "rb") as command:
+            is_patroni = re.search(rb"[/\0]patroni(\.py)?\0", command.read())
+        if is_patroni:
+            with open(marker, "r+") as words:
+                words.write("" if "hook" in words.read() else "hook\n")

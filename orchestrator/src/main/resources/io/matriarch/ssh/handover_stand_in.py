@@ -96,11 +96,18 @@ class StandIn(socketserver.ThreadingMixIn, socketserver.TCPServer):
             with contextlib.suppress(Exception):
                 dcs = dcs or connect()
                 asked = time.monotonic()
-                leader = dcs.get_cluster().leader
+                cluster = dcs.get_cluster()
+                holder = cluster.leader and cluster.leader.name
                 if member is not None and self.is_unchanged() and dcs.touch_member(dict(member, stand_in=True)):
-                    is_bound = is_bound or (leader is not None and leader.name == self.name and dcs.take_leader())
-                is_replaced = leader is not None and leader.name != self.name
-                self.leads_until = 0 if is_replaced else asked + WITHOUT_ETCD_SECONDS
+                    is_paused = cluster.config and cluster.config.data.get("pause")
+                    if holder == self.name:
+                        is_bound = is_bound or (time.monotonic() < asked + 5 and dcs.take_leader())
+                    elif not holder and is_paused and self.statuses["leader"] == 200:
+                        is_bound = dcs.attempt_to_acquire_leader()
+                if holder == self.name or (not holder and member is None):
+                    self.leads_until = asked + WITHOUT_ETCD_SECONDS
+                elif holder:
+                    self.leads_until = 0
             time.sleep(1)
 
     def install_hook(self) -> "Path | None":

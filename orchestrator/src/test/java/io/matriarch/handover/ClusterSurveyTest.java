@@ -113,7 +113,7 @@ class ClusterSurveyTest {
                     patroni,
                     List.of(),
                     passwordFile,
-                    Optional.empty(), Optional.empty());
+                    Optional.empty(), Optional.empty(), List.of());
         }
     }
 
@@ -246,6 +246,10 @@ class ClusterSurveyTest {
                 .doesNotContain("replicatefrom");
         assertThat(obstacles(spec())).isEmpty();
         assertThat(survey().formerSlots()).isEmpty();
+
+primary.current.put("primary_conninfo", "sslmode=require sslrootcert=/ca.crt sslcert=/me.crt");
+assertThat(inventory()).contains("pg_upstream_sslmode: \"verify-ca\"");
+assertThat(obstacles(spec())).singleElement().asString().contains("client certificate");
     }
 
     @Test
