@@ -172,7 +172,12 @@ final class AgentProcess {
     }
 
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
-        var inquiry = new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served);
+        var inquiry = new Inquiries(
+                lease,
+                walDirectory.resolveSibling("postmaster.pid"),
+                clock,
+                certificates::served,
+                new SyncKeyCache(lease::shown, ticker));
         return RestServer.start(
                         new InetSocketAddress(
                                 InetAddress.ofLiteral(config.address().value()),

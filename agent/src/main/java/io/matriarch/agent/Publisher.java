@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.matriarch.agent.patroni.ForeignWrites;
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
 import io.matriarch.agent.patroni.SteadyKeys;
 import io.matriarch.agent.postgres.TimelineHistory;
@@ -210,7 +211,7 @@ final class Publisher {
                     own = PatroniKeys.succeeded(
                             own,
                             PatroniKeys.told(told.get(), NONE),
-                            due.config().instance(),
+                            PatroniWords.name(due.config().instance(), due.config()),
                             since);
                 }
                 history = own;

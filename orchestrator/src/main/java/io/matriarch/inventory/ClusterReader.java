@@ -100,7 +100,13 @@ final class ClusterReader {
         refuseSecondSeq(name, members);
         var primary = primary(name, members);
         var tags = new TreeMap<String, Optional<InstanceTags>>();
-        members.forEach(member -> tags.put(member.host().host(), new TagReader(reader).read(member, members)));
+        members.forEach(member -> tags.put(
+                member.host().host(),
+                new TagReader(reader)
+                        .read(
+                                member,
+                                members,
+                                settings.read(primary.orElse(member).host()).settings())));
         primary.ifPresent(leader -> members.forEach(member -> compareSettings(name, leader, member)));
         var upstreams = new UpstreamReader(reader);
         var upstream = primary.flatMap(leader -> upstreams.read(

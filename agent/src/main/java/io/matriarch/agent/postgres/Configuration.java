@@ -276,6 +276,7 @@ record Configuration(
             values.remove("restore_command");
         }
         values.putAll(recovery(role));
+        FailoverSlots.adjust(values, settings);
         if (!waitsFor.equals(NOBODY)
                 && !DURABLE.contains(
                         values.getOrDefault("synchronous_commit", "on").toLowerCase(Locale.ROOT))) {
@@ -421,6 +422,15 @@ record Configuration(
             case StartAs.StandbyOfNobody() -> beLate(values);
             // Recovery from an archive that has nothing ends where the local WAL ends, and on a new timeline.
             case StartAs.PromotedAtStart() -> values.put("restore_command", "/bin/false");
+            case StartAs.Standby _
+            when settings.isNostream() -> {
+                restoreCommand.ifPresent(command -> values.put("restore_command", command));
+                // Each attempt starts pgBackRest.
+                values.put(
+                        "wal_retrieve_retry_interval",
+                        parameters.values().getOrDefault("wal_retrieve_retry_interval", "5s"));
+                beLate(values);
+            }
             case StartAs.Standby(var upstream, var hurries) -> {
                 if (upstream.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE) {
                     restoreCommand.ifPresent(command -> values.put("restore_command", command));

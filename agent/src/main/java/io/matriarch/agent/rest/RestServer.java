@@ -217,7 +217,7 @@ public final class RestServer implements AutoCloseable {
 
     private void respond(HttpExchange exchange, boolean withBody) throws IOException {
         var uri = exchange.getRequestURI();
-        var answer = answers.apply(uri.getPath() == null ? "/" : uri.getPath(), query(uri.getRawQuery()));
+        var answer = answers.apply(Answers.path(uri), query(uri.getRawQuery()));
         send(exchange, answer, withBody);
     }
 
@@ -226,7 +226,7 @@ public final class RestServer implements AutoCloseable {
         var peer = exchange.getRemoteAddress();
         var answer = writes.apply(new WriteApi.Call(
                 exchange.getRequestMethod(),
-                String.valueOf(exchange.getRequestURI().getPath()),
+                Answers.path(exchange.getRequestURI()),
                 Optional.ofNullable(headers.getFirst("Authorization")),
                 headers.containsKey("Origin"),
                 // A character for each byte, so that the length can be checked. No valid request has others than ASCII.
