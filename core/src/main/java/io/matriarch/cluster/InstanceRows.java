@@ -168,6 +168,9 @@ final class InstanceRows {
                         .isPresent()) {
             return "starting";
         }
+        if (Streaming.isInArchiveRecovery(state, seen, instance)) {
+            return "in archive recovery";
+        }
         if (Streaming.isCatchingUpLate(state, seen, instance)) {
             return "delayed";
         }

@@ -118,10 +118,11 @@ final class OfflineUpgrade {
                 .at(now, "upgrading the standbys with hard links"));
     }
 
-    /** A delayed standby cannot replay to the end, and is cloned. */
+    /** A delayed or nostream standby cannot replay to the end, and is cloned. */
     private boolean needsNoMoreWal(InstanceId id) {
         return isGone(id)
                 || state.instance(id).orElseThrow().spec().delay().isPresent()
+                || state.instance(id).orElseThrow().spec().patroni().nostream()
                 || seen.node(id)
                         .word()
                         .flatMap(report -> report.postgres().replayed())

@@ -40,7 +40,25 @@ public final class Streaming {
      * meanwhile; so it is waited for only until it has streamed once.
      */
     static boolean isInPlace(ClusterState state, Observations seen, InstanceState instance) {
-        return isConfirmed(state, seen, instance.id()) || isCatchingUpLate(state, seen, instance);
+        return isConfirmed(state, seen, instance.id())
+                || isCatchingUpLate(state, seen, instance)
+                || isInArchiveRecovery(state, seen, instance);
+    }
+
+    /** Whether it is tagged nostream and runs as a standby of the current leader, with no obstacle. */
+    static boolean isInArchiveRecovery(ClusterState state, Observations seen, InstanceState instance) {
+        if (!instance.spec().patroni().nostream()) {
+            return false;
+        }
+        var node = seen.node(instance.id());
+        return node.isRunningStandby()
+                && node.word()
+                        .filter(report -> report.obstacle().isEmpty()
+                                && report.postgres().system().equals(state.system())
+                                && state.leader()
+                                        .filter(leader -> !report.accepted().isBefore(leader.epoch()))
+                                        .isPresent())
+                        .isPresent();
     }
 
     /** By how much it is to be late, for itself or as all of a standby cluster are. */

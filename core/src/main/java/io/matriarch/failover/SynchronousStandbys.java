@@ -115,6 +115,8 @@ final class SynchronousStandbys {
     List<InstanceId> witnesses(boolean hearing) {
         return reachable().stream()
                 .filter(id -> seen.node(id).isRunningStandby())
+                .filter(id -> hearing
+                        || !state.instance(id).orElseThrow().spec().patroni().nostream())
                 .filter(id -> hears(seen.node(id)) == hearing)
                 .toList();
     }

@@ -44,7 +44,8 @@ public record Overrides(
                     old.clonefrom(),
                     old.replicatefrom(),
                     isPriority ? Optional.of(value) : old.priority(),
-                    old.others());
+                    old.others(),
+                    old.typed());
             var tags = spec.tags().orElse(InstanceTags.NONE);
             return new InstanceSpec(
                     spec.id(),
