@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What users of Patroni know as an instance's tags.
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  * @param replicatefrom the member that it streams from while both are well; the leader otherwise
  * @param priority of those that have the same WAL the one with the highest takes over; {@link #USUAL_PRIORITY} where none is given
  * @param others whatever else somebody wants to find it by, such as {@code datacenter: east}
+ * @param typed which of {@code others} are booleans or numbers; their text is valid JSON
  * @see <a href="https://patroni.readthedocs.io/en/latest/yaml_configuration.html#tags">Patroni, tags</a>
  */
 public record PatroniTags(
@@ -28,7 +31,8 @@ public record PatroniTags(
         boolean clonefrom,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceId> replicatefrom,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> priority,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> others) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> others,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedSet<String>> typed) {
 
     /** Patroni's. */
     public static final int USUAL_PRIORITY = 1;
@@ -38,6 +42,20 @@ public record PatroniTags(
 
     public PatroniTags {
         others = others.map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));
+        typed = typed.filter(names -> !names.isEmpty())
+                .map(names -> Collections.unmodifiableSortedSet(new TreeSet<>(names)));
+    }
+
+    /** With {@code others} that are all strings. */
+    public PatroniTags(
+            boolean nofailover,
+            boolean noloadbalance,
+            boolean nosync,
+            boolean clonefrom,
+            Optional<InstanceId> replicatefrom,
+            Optional<Integer> priority,
+            Optional<SortedMap<String, String>> others) {
+        this(nofailover, noloadbalance, nosync, clonefrom, replicatefrom, priority, others, Optional.empty());
     }
 
     /** Those with a meaning of old. */
@@ -51,9 +69,24 @@ public record PatroniTags(
     }
 
     /** The tag {@code sync_priority}: standbys with a higher one are preferred as synchronous standbys, and 0 is {@code nosync}. */
-public int syncPriority() { return others.map(all -> all.get("sync_priority")).filter(text -> text.matches("[0-9]{1,4}")).map(Integer::parseInt).orElse(USUAL_PRIORITY); }
+    public int syncPriority() {
+        return others.map(all -> all.get("sync_priority"))
+                .filter(text -> text.matches("[0-9]{1,4}"))
+                .map(Integer::parseInt)
+                .orElse(USUAL_PRIORITY);
+    }
 
-/** Those that are set, for people. */
+    /** Whether it replays WAL from the archive only; it is then also {@code nofailover} and {@code nosync}. A string of this name, as earlier releases stored it, has no effect. */
+    public boolean nostream() {
+        return isTyped("nostream");
+    }
+
+    /** Whether that one of {@code others} is a boolean or a number. */
+    public boolean isTyped(String tag) {
+        return typed.isPresent() && typed.get().contains(tag);
+    }
+
+    /** Those that are set, for people. */
     public List<String> words() {
         var words = new ArrayList<String>();
         if (nofailover) {
