@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** All that a report says of a running server, in one round trip. */
@@ -72,6 +73,9 @@ final class Look {
                    current_setting('matriarch.parameters', true) AS declared,
                    (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots
                     WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots,
+                   (SELECT string_agg(n, ', ')
+                    FROM unnest(string_to_array(translate(lower(current_setting('synchronized_standby_slots', true)), ' "', ''), ',')) n
+                    WHERE NOT r.standby AND n NOT IN (SELECT slot_name FROM pg_get_replication_slots() WHERE active)) AS awaited,
                    $TLS AS tls,
                    pg_conf_load_time()::text AS loaded_at
             FROM (SELECT pg_is_in_recovery() AS standby) r LEFT JOIN pg_stat_wal_receiver w ON true
@@ -97,15 +101,28 @@ final class Look {
                 result.next();
                 var report = report(row(result), standbys);
                 var declared = result.getString("declared");
-                var slots = Optional.ofNullable(result.getString("slots"))
-                        .map(names -> SlotReport.of(List.of(names.split(" "))))
-                        .orElse(SlotReport.NONE);
+                var slots = slots(result);
                 return report.with(parameters
                         .at(connection, declared, result.getString("loaded_at"))
                         .with(slots)
                         .with(ServerTls.report(result.getString("tls"))));
             }
         }
+    }
+
+    private static SlotReport slots(ResultSet result) throws SQLException {
+        return new SlotReport(
+                Optional.ofNullable(result.getString("slots"))
+                        .map(names -> List.of(names.split(" ")))
+                        .orElse(List.of()),
+                new TreeMap<>(),
+                Optional.ofNullable(result.getString("awaited"))
+                        .map(
+                                "consumers of failover slots wait for %s: in synchronized_standby_slots, but missing or inactive"
+                                        ::formatted)
+                        .stream()
+                        .toList(),
+                false);
     }
 
     private record Row(

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  * @param holdsRows whether it has an xmin
  * @param invalid whether WAL or catalog rows that it needs were removed
  * @param failover whether PostgreSQL 17 or later synchronizes it, where sync_replication_slots is on
+ * @param synced whether that has created it; on a standby it can then be neither advanced nor dropped
  */
 record ReplicationSlot(
         String name,
@@ -30,7 +31,8 @@ record ReplicationSlot(
         boolean holdsCatalog,
         boolean holdsRows,
         boolean invalid,
-        boolean failover) {
+        boolean failover,
+        boolean synced) {
 
     /** Those of a subscription's initial table copies, which begin anew by themselves. */
     private static final Pattern TABLE_SYNC = Pattern.compile("pg_\\d+_sync_\\d+_\\d+");
@@ -39,7 +41,8 @@ record ReplicationSlot(
             SELECT slot_name, coalesce(database, ''), coalesce(plugin, ''), active, restart_lsn, confirmed_flush_lsn,
                    catalog_xmin IS NOT NULL, xmin IS NOT NULL,
                    coalesce(wal_status = 'lost', false) OR coalesce((to_jsonb(s) ->> 'conflicting')::bool, false),
-                   coalesce((to_jsonb(s) ->> 'failover')::bool, false)
+                   coalesce((to_jsonb(s) ->> 'failover')::bool, false),
+                   coalesce((to_jsonb(s) ->> 'synced')::bool, false)
             FROM pg_replication_slots s WHERE NOT temporary""";
 
     static SortedMap<String, ReplicationSlot> read(Connection connection) throws SQLException {
@@ -59,7 +62,8 @@ record ReplicationSlot(
                                 rows.getBoolean(7),
                                 rows.getBoolean(8),
                                 rows.getBoolean(9),
-                                rows.getBoolean(10)));
+                                rows.getBoolean(10),
+                                rows.getBoolean(11)));
             }
         }
         return slots;

@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -52,6 +53,7 @@ final class SlotCopies implements AutoCloseable {
     private final Ticker ticker;
     private final Sql source;
     private final Sql local;
+    private final FailoverSlots failoverSlots;
 
     /** By slot: where the original was when the feedback of its copy had arrived. All catalog rows that are needed from there on are kept. */
     private final SortedMap<String, Lsn> safeFrom = new TreeMap<>();
@@ -64,6 +66,7 @@ final class SlotCopies implements AutoCloseable {
         this.settings = settings;
         this.ledger = ledger;
         this.ticker = ticker;
+        failoverSlots = new FailoverSlots(ticker);
         source = new Sql(() -> Sql.Target.replicator(home, settings, upstream), ticker);
         local = new Sql(() -> Sql.Target.superuser(home, settings), ticker);
         feedbackDue = Deadline.in(Duration.ofSeconds(1), ticker);
@@ -75,15 +78,28 @@ final class SlotCopies implements AutoCloseable {
      * @param copies false on a standby that is never promoted, which only drops what is left of them
      */
     Optional<Round> round(boolean copies) throws IOException {
+        // Without pg_slot_sync, only what PostgreSQL synchronizes is looked after.
+        var managed = settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow();
+        if (!managed
+                && local.ask(ANSWER, SlotCopies::standby)
+                        .toOptional()
+                        .filter(Standby::syncsItself)
+                        .isEmpty()) {
+            return Optional.of(new Round(SlotReport.NONE, new TreeMap<>(), true));
+        }
         if (!(source.ask(ANSWER, ReplicationSlot::read)
                         instanceof Sql.Answer.Value<SortedMap<String, ReplicationSlot>>(var all)
                 && local.ask(ANSWER, SlotCopies::standby) instanceof Sql.Answer.Value<Standby>(var here))) {
             return Optional.empty();
         }
         var originals = new TreeMap<>(all);
-        originals.values().removeIf(slot -> !copies || slot.invalid() || !isOfAUser(slot.name()));
+        originals
+                .values()
+                .removeIf(
+                        slot -> !copies || slot.invalid() || !isOfAUser(slot.name()) || !(managed || slot.failover()));
         ledger.add(originals.keySet());
-        var warnings = dropLeftovers(here, originals);
+        failoverSlots.retain(originals.keySet());
+        var warnings = managed ? dropLeftovers(here, originals) : List.<String>of();
         var feedback = Optional.ofNullable(all.get(settings.instance().slotName()))
                         .filter(ReplicationSlot::holdsCatalog)
                         .isPresent()
@@ -115,7 +131,13 @@ final class SlotCopies implements AutoCloseable {
                             slot.name(), settings.instance().cluster())) {
                 continue;
             }
-            if (ledger.contains(slot.name()) || !isOfAUser(slot.name())) {
+            if (slot.synced()) {
+                if (!here.syncsItself() && !slot.invalid()) {
+                    warnings.add(
+                            "replication slot %s retains WAL, and only sync_replication_slots can advance or drop it; turn that on, or run `matriarch reinit`"
+                                    .formatted(slot.name()));
+                }
+            } else if (ledger.contains(slot.name()) || !isOfAUser(slot.name())) {
                 drop(slot.name());
             } else if (slot.restart().isPresent()) {
                 warnings.add(
@@ -135,9 +157,17 @@ final class SlotCopies implements AutoCloseable {
             ReplicationSlot original, Standby here, boolean feedback, SortedMap<String, byte[]> fetched) {
         var copy = here.slots().get(original.name());
         if (original.failover() && here.syncsItself()) {
-            return copy == null || copy.invalid()
+            if (copy != null && !copy.synced()) {
+                // The original on a former primary. PostgreSQL synchronizes no slot while one of the same name is in
+                // its way.
+                drop(copy.name());
+            }
+            return copy == null || !copy.synced() || copy.invalid()
                     ? Optional.of("PostgreSQL's slot synchronization has not caught up")
-                    : Optional.empty();
+                    : failoverSlots.whyBehind(copy, original);
+        }
+        if (copy == null ? original.synced() : copy.synced()) {
+            return Optional.of("PostgreSQL has synchronized it before, so it needs sync_replication_slots");
         }
         var hasWal = original.restart()
                 .filter(restart -> !restart.isAtLeast(here.oldestWal()))

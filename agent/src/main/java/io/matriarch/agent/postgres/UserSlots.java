@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ final class UserSlots implements AutoCloseable {
 
     private static final Duration WARNING_LASTS = Duration.ofDays(1);
     private static final int MOST_DOUBLINGS = 8;
+    private static final int FIRST_WITH_SLOT_SYNC = 170_000;
 
     private record Source(Upstream upstream, ServerSettings settings, SlotCopies copies) {}
 
@@ -82,26 +84,31 @@ final class UserSlots implements AutoCloseable {
     }
 
     private synchronized SlotReport slots(PostgresReport report, ServerSettings settings, boolean acts) {
-        if (!settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow()) {
-            return SlotReport.NONE;
+        var warnings = report.userSlots().warnings();
+        if (!settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow()
+                && (report.isWritable() || report.version().orElse(0) < FIRST_WITH_SLOT_SYNC)) {
+            forget();
+            return new SlotReport(List.of(), new TreeMap<>(), warnings, false);
         }
         if (report.isWritable()) {
-            return ofPrimary(report.userSlots().ready().stream()
-                    .filter(name ->
-                            ReplicationSlot.isOfAUser(name, settings.instance().cluster()))
-                    .toList());
+            return ofPrimary(
+                    report.userSlots().ready().stream()
+                            .filter(name -> ReplicationSlot.isOfAUser(
+                                    name, settings.instance().cluster()))
+                            .toList(),
+                    warnings);
         }
         unreadyAtPromotion.clear();
         var streams =
                 report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
-        if (acts && streams && !inRound && nextRound.hasPassed()) {
+        if (acts && (streams || settings.isNostream()) && !inRound && nextRound.hasPassed()) {
             inRound = true;
             roundThread = Thread.startVirtualThread(() -> round(settings));
         }
         return last;
     }
 
-    private SlotReport ofPrimary(List<String> names) {
+    private SlotReport ofPrimary(List<String> names, List<String> warnings) {
         if (!last.unready().isEmpty()) {
             unreadyAtPromotion = new TreeMap<>();
             last.unready()
@@ -124,7 +131,10 @@ final class UserSlots implements AutoCloseable {
         return new SlotReport(
                 names,
                 new TreeMap<>(),
-                warnUntil.hasPassed() ? List.of() : List.copyOf(unreadyAtPromotion.values()),
+                warnUntil.hasPassed()
+                        ? warnings
+                        : Stream.concat(warnings.stream(), unreadyAtPromotion.values().stream())
+                                .toList(),
                 false);
     }
 

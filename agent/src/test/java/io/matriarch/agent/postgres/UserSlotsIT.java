@@ -1,17 +1,22 @@
 package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.agent.postgres.Herd.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -89,7 +94,7 @@ class UserSlotsIT {
                     awaitCopies(primary, herd.member(3 - leader), SLOTS);
                     // Written just before, so that consumers may get it from either.
                     primary.execute("INSERT INTO t VALUES (%d)".formatted(2 * round));
-                    changePrimary(herd, leader, round % 2 == 0);
+                    changePrimary(herd, leader, round % 2 == 0, SlotReport.of(SLOTS));
                     leader = 3 - leader;
                 }
             }
@@ -176,7 +181,56 @@ class UserSlotsIT {
         });
     }
 
-    private static void changePrimary(Herd herd, int leader, boolean crash) {
+    @Test
+    void slotsThatPostgresSynchronizesFollowEveryChangeOfPrimary() {
+        assumeTrue(!Herd.PROGRAMS.isEmpty() && programs().major() >= 17, "takes minutes: ./dev matrix 17");
+        var settings = ClusterSettings.defaults()
+                .withParameters(new TreeMap<>(
+                        Map.of("sync_replication_slots", "on", "synchronized_standby_slots", "pg_herd_1, pg_herd_2")));
+        try (var herd = Herd.of(2, "", settings, new TreeMap<>())) {
+            herd.bootstrap(1);
+            herd.join(2, 1);
+            herd.member(1)
+                    .execute(
+                            "CREATE TABLE t (i int)",
+                            "SELECT pg_create_logical_replication_slot('reader', 'test_decoding', false, false, true)");
+            var leader = 1;
+            awaitSynchronized(herd.member(1), herd.member(2));
+            for (var crash : List.of(false, false, true, false)) {
+                herd.member(leader).execute("INSERT INTO t VALUES (%d)".formatted(leader));
+                var warning =
+                        "consumers of failover slots wait for pg_herd_%d: in synchronized_standby_slots, but missing or inactive"
+                                .formatted(leader);
+                changePrimary(
+                        herd,
+                        leader,
+                        crash,
+                        new SlotReport(List.of("reader"), new TreeMap<>(), List.of(warning), false));
+                assertThat(changes(herd.member(3 - leader))).contains("i[integer]:" + leader);
+                leader = 3 - leader;
+                awaitSynchronized(herd.member(leader), herd.member(3 - leader));
+            }
+        }
+    }
+
+    private static String changes(Animal primary) {
+        primary.execute("SELECT pg_log_standby_snapshot(), txid_current()");
+        return primary.query("SELECT string_agg(data, ' ') FROM pg_logical_slot_get_changes('reader', null, null)");
+    }
+
+    private static void awaitSynchronized(Animal primary, Animal standby) {
+        var position = primary.query("SELECT pg_current_wal_lsn()");
+        Eventually.asserting(Duration.ofSeconds(90), () -> {
+            changes(primary);
+            assertThat(standby.report().userSlots()).isEqualTo(SlotReport.of(List.of("reader")));
+            assertThat(standby.query("SELECT confirmed_flush_lsn > '%s' FROM pg_replication_slots WHERE synced"
+                            .formatted(position)))
+                    .isEqualTo("t");
+        });
+        assertThat(primary.report().userSlots().warnings()).isEmpty();
+    }
+
+    private static void changePrimary(Herd herd, int leader, boolean crash, SlotReport expected) {
         var old = herd.member(leader);
         var next = herd.member(3 - leader);
         if (crash) {
@@ -191,7 +245,7 @@ class UserSlotsIT {
         Herd.assertDone(next.server().promote(Herd.LIMIT));
         Herd.assertDone(next.server().converge());
         Herd.assertDone(next.server().checkpoint(false));
-        assertThat(next.report().userSlots()).isEqualTo(SlotReport.of(SLOTS));
+        assertThat(next.report().userSlots()).isEqualTo(expected);
         assertThat(old.server().fitFor(next.asUpstream()))
                 .isInstanceOf(crash ? Fit.Diverged.class : Fit.CanStream.class);
         Herd.assertDone(old.server().rewindTo(next.asUpstream()));
