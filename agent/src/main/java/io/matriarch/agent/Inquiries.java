@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.rest.Inquiry;
 import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.lease.LeaderLease;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,12 @@ import java.util.function.Supplier;
  *
  * @param lockFile postmaster.pid
  */
-record Inquiries(LeaderLease lease, Path lockFile, InstantSource clock, Supplier<List<ServedCertificate>> served)
+record Inquiries(
+        LeaderLease lease,
+        Path lockFile,
+        InstantSource clock,
+        Supplier<List<ServedCertificate>> served,
+        SyncKeyCache sync)
         implements Inquiry {
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -31,6 +37,11 @@ record Inquiries(LeaderLease lease, Path lockFile, InstantSource clock, Supplier
     @Override
     public SortedMap<String, String> inEtcd(List<String> names) {
         return lease.shown(names, PATIENCE).orElseGet(TreeMap::new);
+    }
+
+    @Override
+    public Optional<StandbyRecord> synchronous() {
+        return sync.get();
     }
 
     @Override

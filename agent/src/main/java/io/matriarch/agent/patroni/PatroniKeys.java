@@ -3,18 +3,22 @@ package io.matriarch.agent.patroni;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.NamedSetting;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
@@ -45,18 +49,36 @@ public final class PatroniKeys {
         node.put("version", PatroniWords.version());
         server.position().ifPresent(position -> node.put("xlog_location", position.value()));
         server.timeline().ifPresent(timeline -> node.put("timeline", timeline.value()));
-        server.upstream()
-                .filter(upstream -> upstream.streaming() && server.state() == ServerState.RUNNING)
-                .ifPresent(_ -> node.put("replication_state", "streaming"));
-        if (server.waitsForRestart()) {
-            node.put("pending_restart", true);
-        }
+        server.replayed().ifPresent(replayed -> {
+            node.put("receive_lsn", server.position().orElse(replayed).value());
+            node.put("replay_lsn", replayed.value());
+        });
+        PatroniWords.replicationState(server, config).ifPresent(state -> node.put("replication_state", state));
+        node.setAll(pendingRestart(server, config));
         if (isPaused(config)) {
             node.put("pause", true);
         }
         ScheduleKeys.restart(config).ifPresent(restart -> node.set(ScheduleKeys.RESTART, restart));
         node.set("tags", tags(config));
         return node.toString();
+    }
+
+    /** The fields that tell of a pending restart, if any. A new value that is not the inventory's is shown as "?". */
+    public static ObjectNode pendingRestart(PostgresReport server, AgentConfig config) {
+        var node = JSON.objectNode();
+        server.parameters().filter(_ -> server.waitsForRestart()).ifPresent(report -> {
+            var reasons = node.put("pending_restart", true).putObject("pending_restart_reason");
+            report.pending().forEach((name, old) -> {
+                var isAltered =
+                        report.altered().stream().flatMap(List::stream).anyMatch(sentence -> sentence.contains(name));
+                reasons.putObject(name)
+                        .put("old_value", old)
+                        .put(
+                                "new_value",
+                                isAltered ? "?" : config.settings().parameters().getOrDefault(name, "?"));
+            });
+        });
+        return node;
     }
 
     /** Whether no failover is decided for now. */
@@ -73,11 +95,22 @@ public final class PatroniKeys {
             flag(node, "noloadbalance", tags.noloadbalance());
             flag(node, "nosync", tags.nosync());
             flag(node, "clonefrom", tags.clonefrom());
-            tags.replicatefrom().ifPresent(relay -> node.put("replicatefrom", relay.value()));
+            tags.replicatefrom().ifPresent(relay -> node.put("replicatefrom", PatroniWords.name(relay, config)));
             tags.priority().ifPresent(priority -> node.put("failover_priority", priority));
-            tags.others().ifPresent(others -> others.forEach(node::put));
+            if (tags.priority().filter(priority -> priority == 0).isPresent()) {
+                node.putIfAbsent("nofailover", JSON.booleanNode(false));
+            }
+            tags.others()
+                    .ifPresent(others -> others.forEach(
+                            (name, text) -> node.set(name, tags.isTyped(name) ? literal(text) : JSON.textNode(text))));
         });
         return node;
+    }
+
+    private static JsonNode literal(String text) {
+        return text.equals("true") || text.equals("false")
+                ? JSON.booleanNode(text.equals("true"))
+                : DecimalNode.valueOf(new BigDecimal(text));
     }
 
     private static void flag(ObjectNode node, String tag, boolean on) {
@@ -98,7 +131,7 @@ public final class PatroniKeys {
         server.system().ifPresent(system -> keys.put("initialize", system.value()));
         keys.put("config", settings(config).toString());
         config.patroni().ifPresent(_ -> keys.put(ScheduleKeys.FAILOVER, ScheduleKeys.failover(config)));
-        if (primary) {
+        if (primary || PatroniWords.isStandbyLeader(report, config)) {
             server.position().ifPresent(position -> keys.put("status", status(report, config, position)));
         }
         if (!history.isEmpty()) {
@@ -116,6 +149,21 @@ public final class PatroniKeys {
                 "retry_timeout",
                 Math.max(1, config.lease().ttl().minus(config.lease().margin()).toSeconds()));
         node.put("maximum_lag_on_failover", config.settings().rpoBytes());
+        node.put("failsafe_mode", true);
+        if (config.settings().rpoBytes() == 0
+                && config.settings().inside().upstream().isEmpty()) {
+            var eligible = (int) config.members().stream()
+                    .filter(member ->
+                            !member.patroni().nosync() && member.delay().isEmpty())
+                    .count();
+            node.put("synchronous_mode", "quorum");
+            node.put(
+                    "synchronous_mode_strict",
+                    config.settings().value(NamedSetting.SYNC_STRICT).orElseThrow());
+            node.put(
+                    "synchronous_node_count",
+                    config.settings().value(NamedSetting.SYNC_NODE_COUNT).orElse(Math.max(1, eligible / 2)));
+        }
         if (isPaused(config)) {
             node.put("pause", true);
         }
@@ -171,6 +219,11 @@ public final class PatroniKeys {
      * told before.
      */
     public static JsonNode succeeded(JsonNode history, JsonNode told, InstanceId leader, Instant since) {
+        return succeeded(history, told, leader.value(), since);
+    }
+
+    /** The same by the leader's {@code patroni_name}. */
+    public static JsonNode succeeded(JsonNode history, JsonNode told, String leader, Instant since) {
         var lines = JSON.arrayNode();
         for (var line : history) {
             var known = StreamSupport.stream(told.spliterator(), false)
@@ -184,13 +237,13 @@ public final class PatroniKeys {
         return lines;
     }
 
-    private static JsonNode succession(JsonNode line, InstanceId leader, Instant since) {
+    private static JsonNode succession(JsonNode line, String leader, Instant since) {
         return JSON.arrayNode()
                 .add(line.get(0))
                 .add(line.get(1))
                 .add(line.get(2))
                 .add(since.truncatedTo(ChronoUnit.SECONDS).toString())
-                .add(leader.value());
+                .add(leader);
     }
 
     /**

@@ -2,14 +2,33 @@ package io.matriarch.agent.patroni;
 
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.member.MemberNames;
+import java.util.Optional;
 
 /** Our vocabulary in Patroni's. */
 public final class PatroniWords {
 
+    public static final String IN_ARCHIVE_RECOVERY = "in archive recovery";
+
     private PatroniWords() {}
+
+    /** A member's {@code patroni_name}. */
+    public static String name(InstanceId member, AgentConfig config) {
+        return MemberNames.of(config.settings()).nameOf(member);
+    }
+
+    /** How a running standby gets its WAL; empty if it should stream and does not. */
+    public static Optional<String> replicationState(PostgresReport server, AgentConfig config) {
+        return server.upstream()
+                .filter(_ -> server.state() == PostgresReport.ServerState.RUNNING)
+                .filter(upstream -> upstream.streaming() || Member.isNostream(config.instance(), config.members()))
+                .map(upstream -> upstream.streaming() ? "streaming" : IN_ARCHIVE_RECOVERY);
+    }
 
     /** The state of a server. */
     public static String state(PostgresReport server) {

@@ -51,8 +51,8 @@ public final class ScheduleKeys {
         return RestRequests.switchover(schedules(config)).map(schedule -> {
             var node = JSON.objectNode().put(at, schedule.due().toString());
             if (schedule.what() instanceof Maintenance.Switchover switchover) {
-                switchover.from().ifPresent(id -> node.put(from, id.value()));
-                switchover.to().ifPresent(id -> node.put(to, id.value()));
+                switchover.from().ifPresent(id -> node.put(from, PatroniWords.name(id, config)));
+                switchover.to().ifPresent(id -> node.put(to, PatroniWords.name(id, config)));
             }
             return node;
         });

@@ -23,7 +23,10 @@ public final class SteadyKeys {
     }
 
     private static String coarse(String json) {
-        return POSITION.matcher(json)
+        // Tags come last, and may be any number.
+        var parts = json.split("\"tags\":", 2);
+        parts[0] = POSITION.matcher(parts[0])
                 .replaceAll(position -> Long.toString(Long.parseLong(position.group()) >> STEP_BITS));
+        return String.join("", parts);
     }
 }

@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.service.ServiceMembers;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -37,24 +38,19 @@ final class Answers {
 
     private Answers() {}
 
+    /** The path of a request, without a trailing slash. */
+    static String path(URI uri) {
+        return uri.getPath() == null ? "/" : uri.getPath().replaceFirst("(?<=.)/$", "");
+    }
+
     /** The answer to a GET of {@code path} with its decoded query. */
     static Answer of(String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now) {
         var leader = seen.isLeaderAt(now);
         var standbyLeader = seen.isStandbyLeaderAt(now);
         return switch (path) {
-            case "/", "/primary", "/master", "/read-write" -> status(leader, seen);
-            case "/leader" -> status(leader || standbyLeader, seen);
-            case "/standby-leader", "/standby_leader" -> status(standbyLeader, seen);
-            case "/replica" -> status(!standbyLeader && isReplica(query, seen), seen);
-            case "/async", "/asynchronous" ->
-                status(!standbyLeader && !seen.isSynchronous() && isReplica(query, seen), seen);
-            case "/read-only" -> status(leader || isReplica(query, seen), seen);
-            case "/read-only-sync", "/read-only-synchronous", "/read-only-quorum" ->
-                status(leader || (seen.isSynchronous() && isReplica(query, seen)), seen);
-            case "/sync", "/synchronous", "/quorum" -> status(seen.isSynchronous() && isReplica(query, seen), seen);
             case ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER ->
                 code(seen.poolsForLeaderAt(now) ? Answer.OK : Answer.NOT_FOUND);
-            case "/health" -> status(seen.isRunning(), seen);
+            case "/failsafe" -> Answer.json(Answer.OK, failsafe(seen));
             case "/patroni" -> Answer.json(Answer.OK, whole(seen, inquiry));
             case "/liveness" -> code(isAlive(seen, now));
             case "/readiness" -> code(leader || isReady(query, seen));
@@ -66,16 +62,47 @@ final class Answers {
             default ->
                 path.startsWith(ServiceMembers.POOLED + "/")
                         ? pooled(of(path.substring(ServiceMembers.POOLED.length()), query, seen, inquiry, now), seen)
-                        : status(false, seen);
+                        : Answer.json(
+                                passes(path, query, seen, inquiry, now) ? Answer.OK : Answer.UNAVAILABLE,
+                                body(seen, inquiry));
         };
+    }
+
+    /** A health check. Those for the leader ignore tags. */
+    private static boolean passes(
+            String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now) {
+        var leader = seen.isLeaderAt(now);
+        var standbyLeader = seen.isStandbyLeaderAt(now);
+        var tags = PatroniKeys.tags(seen.config());
+        var tagged = hasAll(tags, query);
+        var replica = tagged && !tags.has("noloadbalance") && isReplica(query, seen);
+        return switch (path) {
+            case "/", "/primary", "/master", "/read-write" -> leader;
+            case "/leader" -> leader || standbyLeader;
+            case "/standby-leader", "/standby_leader" -> standbyLeader;
+            case "/replica" -> replica && !standbyLeader;
+            case "/async", "/asynchronous" -> replica && !standbyLeader && !seen.isSynchronous(inquiry);
+            case "/read-only" -> (leader && tagged) || replica;
+            case "/read-only-sync", "/read-only-synchronous", "/read-only-quorum" ->
+                ((leader || standbyLeader) && tagged) || (replica && seen.isSynchronous(inquiry));
+            case "/sync", "/synchronous", "/quorum" -> replica && seen.isSynchronous(inquiry);
+            case "/health" -> tagged && seen.isRunning();
+            default -> false;
+        };
+    }
+
+    /** Every member takes part in failsafe mode. */
+    private static ObjectNode failsafe(Snapshot seen) {
+        var config = seen.config();
+        var node = JSON.objectNode();
+        config.members()
+                .forEach(member -> node.put(
+                        PatroniWords.name(member.instance(), config), PatroniWords.apiUrl(member.address(), config)));
+        return node;
     }
 
     private static Answer pooled(Answer ofServer, Snapshot seen) {
         return ofServer.status() != Answer.OK && seen.serverAway() ? code(Answer.NOT_FOUND) : ofServer;
-    }
-
-    private static Answer status(boolean yes, Snapshot seen) {
-        return Answer.json(yes ? Answer.OK : Answer.UNAVAILABLE, body(seen));
     }
 
     private static Answer code(boolean yes) {
@@ -92,17 +119,13 @@ final class Answers {
         return now - seen.beatNanos() < (seen.server().isWritable() ? ttl : 2 * ttl);
     }
 
-    /**
-     * One that is to get no reads is none here. A replica that does not stream cannot say how far behind it is, so it fails every bound on
-     * the lag.
-     */
+    /** A replica that does not stream cannot say how far behind it is, so it fails every bound on the lag. */
     private static boolean isReplica(SortedMap<String, String> query, Snapshot seen) {
-        var tags = PatroniKeys.tags(seen.config());
-        if (!seen.isReplica() || tags.has("noloadbalance") || !hasAll(tags, query)) {
+        if (!seen.isReplica()) {
             return false;
         }
         var wanted = query.get("replication_state");
-        if (wanted != null && !(wanted.equals("streaming") && seen.isStreaming())) {
+        if (wanted != null && seen.replicationState().filter(wanted::equals).isEmpty()) {
             return false;
         }
         var bound = bound(query);
@@ -162,7 +185,7 @@ final class Answers {
 
     /** The status, with what has to be looked up. */
     private static ObjectNode whole(Snapshot seen, Inquiry inquiry) {
-        var node = body(seen);
+        var node = body(seen, inquiry);
         inquiry.startedAt().ifPresent(at -> node.put("postmaster_start_time", words(at)));
         if (node.get("xlog") instanceof ObjectNode xlog && seen.isReplica()) {
             seen.replayedAt(inquiry.now()).ifPresent(at -> xlog.put("replayed_timestamp", words(at)));
@@ -175,7 +198,7 @@ final class Answers {
         return TIMESTAMP.format(moment.atOffset(ZoneOffset.UTC));
     }
 
-    private static ObjectNode body(Snapshot seen) {
+    private static ObjectNode body(Snapshot seen, Inquiry inquiry) {
         var server = seen.server();
         var node = JSON.objectNode();
         node.put("state", PatroniWords.state(server));
@@ -195,18 +218,15 @@ final class Answers {
         server.timeline().ifPresent(timeline -> node.put("timeline", timeline.value()));
         if (!server.standbys().isEmpty()) {
             var links = JSON.arrayNode();
-            server.standbys().forEach(link -> links.add(link(link, seen)));
+            server.standbys().forEach(link -> links.add(link(link, seen, inquiry)));
             node.set("replication", links);
         }
-        if (seen.isStreaming()) {
-            node.put("replication_state", "streaming");
-        }
-        if (seen.isSynchronous()) {
+        seen.replicationState().ifPresent(state -> node.put("replication_state", state));
+        if (seen.isSynchronous(inquiry)) {
             node.put("sync_standby", true);
+            node.put("quorum_standby", true);
         }
-        if (server.waitsForRestart()) {
-            node.put("pending_restart", true);
-        }
+        node.setAll(PatroniKeys.pendingRestart(server, seen.config()));
         if (seen.failsafe()) {
             node.put("cluster_unlocked", true);
             node.put("failsafe_mode_is_active", true);
@@ -221,7 +241,7 @@ final class Answers {
         var patroni = JSON.objectNode();
         patroni.put("version", PatroniWords.version());
         patroni.put("scope", seen.report().instance().cluster().value());
-        patroni.put("name", seen.report().instance().value());
+        patroni.put("name", seen.name());
         node.set("patroni", patroni);
         return node;
     }
@@ -231,7 +251,7 @@ final class Answers {
         return version < 1000 ? version * 10_000 : version;
     }
 
-    private static ObjectNode link(StandbyLink link, Snapshot seen) {
+    private static ObjectNode link(StandbyLink link, Snapshot seen, Inquiry inquiry) {
         var node = JSON.objectNode();
         node.put("usename", seen.config().settings().inside().replicationRole().value());
         node.put("application_name", link.applicationName());
@@ -240,7 +260,7 @@ final class Answers {
                 .filter(other -> StandbyName.isOf(other.instance(), link.applicationName()))
                 .findFirst();
         member.ifPresent(other -> node.put("client_addr", other.address().value()));
-        var counts = member.filter(seen::counts).isPresent();
+        var counts = member.filter(other -> seen.counts(other, inquiry)).isPresent();
         node.put("sync_state", counts ? "quorum" : "async");
         node.put("sync_priority", counts ? 1 : 0);
         return node;

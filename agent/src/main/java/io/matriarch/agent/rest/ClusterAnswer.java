@@ -12,7 +12,8 @@ import io.matriarch.agent.patroni.ScheduleKeys;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.StandbyName;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.member.MemberNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,26 +32,30 @@ final class ClusterAnswer {
     private static final String POSITION = "xlog_location";
 
     private final Snapshot seen;
+    private final Inquiry inquiry;
+    private final MemberNames names;
     private final SortedMap<String, String> shown;
     private final Optional<String> leader;
 
-    private ClusterAnswer(Snapshot seen, SortedMap<String, String> shown, boolean leads) {
+    private ClusterAnswer(Snapshot seen, Inquiry inquiry, boolean leads) {
         this.seen = seen;
-        this.shown = shown;
-        this.leader = leads
-                ? Optional.of(seen.config().instance().value())
-                : Optional.ofNullable(shown.get(LEADER)).or(() -> seen.leader().map(InstanceId::value));
+        this.inquiry = inquiry;
+        names = MemberNames.of(seen.config().settings());
+        shown = inquiry.inEtcd(Stream.concat(
+                        Stream.of(LEADER),
+                        seen.config().members().stream()
+                                .map(Member::instance)
+                                .map(names::nameOf)
+                                .map(ClusterAnswer::key))
+                .toList());
+        leader = leads
+                ? Optional.of(seen.name())
+                : Optional.ofNullable(shown.get(LEADER)).or(() -> seen.leader().map(names::nameOf));
     }
 
     /** @param leads whether this one does */
     static ObjectNode of(Snapshot seen, boolean leads, Inquiry inquiry) {
-        var config = seen.config();
-        var keys = Stream.concat(
-                        Stream.of(LEADER),
-                        config.members().stream()
-                                .map(member -> key(member.instance().value())))
-                .toList();
-        return new ClusterAnswer(seen, inquiry.inEtcd(keys), leads).node();
+        return new ClusterAnswer(seen, inquiry, leads).node();
     }
 
     private static String key(String member) {
@@ -74,26 +79,32 @@ final class ClusterAnswer {
 
     private ObjectNode node(Member member) {
         var config = seen.config();
-        var leads = leader.filter(member.instance().value()::equals).isPresent();
-        var said = said(member.instance().value());
+        var name = names.nameOf(member.instance());
+        var leads = leader.filter(name::equals).isPresent();
+        var said = said(name);
         var link = link(member);
         var node = JSON.objectNode();
-        node.put("name", member.instance().value());
-        node.put(
-                "role",
-                leads ? leaderRole() : seen.counts(member) && isStreaming(said, link) ? "sync_standby" : "replica");
+        node.put("name", name);
+        var synchronous = !leads && seen.counts(member, inquiry) && isStreaming(said, link);
+        node.put("role", leads ? leaderRole() : synchronous ? "sync_standby" : "replica");
+        if (synchronous) {
+            node.put("quorum_standby", true);
+        }
         node.put("state", state(said, link, leads));
         node.put("api_url", PatroniWords.apiUrl(member.address(), config));
         node.put("host", member.address().value());
         node.put("port", config.settings().port());
-        for (var field : List.of("timeline", "pending_restart", ScheduleKeys.RESTART, "tags")) {
+        for (var field :
+                List.of("timeline", "pending_restart", "pending_restart_reason", ScheduleKeys.RESTART, "tags")) {
             var value = said.path(field);
             if (value.isValueNode() || !value.isEmpty()) {
                 node.set(field, value);
             }
         }
         if (!leads) {
-            lag(said, link).ifPresentOrElse(bytes -> node.put("lag", bytes), () -> node.put("lag", "unknown"));
+            progress(node, "", link.flatMap(StandbyLink::replayed), said.path(POSITION));
+            progress(node, "receive_", link.flatMap(StandbyLink::flushed), said.path("receive_lsn"));
+            progress(node, "replay_", link.flatMap(StandbyLink::replayed), said.path("replay_lsn"));
         }
         return node;
     }
@@ -103,7 +114,7 @@ final class ClusterAnswer {
     }
 
     private JsonNode said(String member) {
-        var text = member.equals(seen.config().instance().value())
+        var text = member.equals(seen.name())
                 ? PatroniKeys.member(seen.report(), seen.config())
                 : shown.getOrDefault(key(member), "");
         try {
@@ -133,12 +144,17 @@ final class ClusterAnswer {
                         .orElse(said.path("replication_state").asText(own));
     }
 
-    /** Behind the leader, in bytes; both positions are as old as what is compared. */
-    private Optional<Long> lag(JsonNode said, Optional<StandbyLink> link) {
-        var live = link.flatMap(StandbyLink::replayed)
-                .flatMap(replayed -> seen.server().position().map(ours -> ours.bytesAheadOf(replayed)));
-        var leaders = leader.map(this::said).map(node -> node.path(POSITION));
-        return live.or(() -> leaders.filter(end -> end.isNumber() && said.has(POSITION))
-                .map(end -> Math.max(0, end.asLong() - said.path(POSITION).asLong())));
+    /** A position and its lag in bytes: as this server sees it live, or else by the member's key and the leader's. */
+    private void progress(ObjectNode node, String prefix, Optional<Lsn> live, JsonNode published) {
+        var position = live.or(() -> lsn(published));
+        var end = live.flatMap(_ -> seen.server().position())
+                .or(() -> leader.flatMap(name -> lsn(said(name).path(POSITION))));
+        position.flatMap(at -> end.map(all -> all.bytesAheadOf(at)))
+                .ifPresentOrElse(bytes -> node.put(prefix + "lag", bytes), () -> node.put(prefix + "lag", "unknown"));
+        node.put(prefix + "lsn", position.map(Lsn::toString).orElse("unknown"));
+    }
+
+    private static Optional<Lsn> lsn(JsonNode number) {
+        return number.isNumber() ? Optional.of(new Lsn(number.asLong())) : Optional.empty();
     }
 }

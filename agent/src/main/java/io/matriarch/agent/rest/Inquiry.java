@@ -1,6 +1,7 @@
 package io.matriarch.agent.rest;
 
 import io.matriarch.agent.tls.ServedCertificate;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,11 @@ public interface Inquiry {
 
     /** Keys of the cluster in etcd, by their names below its prefix, as far as they exist; none when etcd does not answer. */
     SortedMap<String, String> inEtcd(List<String> names);
+
+    /** The synchronous standbys as etcd had them a moment ago; empty where that is not known. Fast enough for a health check. */
+    default Optional<StandbyRecord> synchronous() {
+        return Optional.empty();
+    }
 
     /** When PostgreSQL's main process was started; empty when none runs. */
     Optional<Instant> startedAt();

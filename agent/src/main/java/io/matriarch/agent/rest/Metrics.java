@@ -3,7 +3,9 @@ package io.matriarch.agent.rest;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.tls.ServedCertificate;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.PatroniTags;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,7 @@ final class Metrics {
 
     private Metrics(Snapshot seen) {
         var instance = seen.report().instance();
-        labels = "{scope=\"%s\",name=\"%s\"}".formatted(instance.cluster(), instance);
+        labels = "{scope=\"%s\",name=\"%s\"}".formatted(instance.cluster(), seen.name());
     }
 
     static String of(Snapshot seen, Inquiry inquiry, boolean leader, boolean standbyLeader) {
@@ -27,6 +29,8 @@ final class Metrics {
         var metrics = new Metrics(seen);
         metrics.gauge("version", "Version without periods.", version());
         metrics.gauge("postgres_running", "Value is 1 if Postgres is running, 0 otherwise.", running);
+        metrics.gauge(
+                "postgres_state", "State of Postgres by Patroni's numbers; 5 is running.", number(server.state()));
         metrics.gauge(
                 "postmaster_start_time",
                 "Epoch seconds since Postgres started, 0 if not known.",
@@ -39,10 +43,7 @@ final class Metrics {
                 leader ? value(server.position().orElse(Lsn.ZERO)) : 0);
         metrics.gauge("standby_leader", "Value is 1 if this node is the standby_leader, 0 otherwise.", standbyLeader);
         metrics.gauge("replica", "Value is 1 if this node is a replica, 0 otherwise.", replica && !standbyLeader);
-        metrics.gauge(
-                "sync_standby",
-                "Value is 1 if this node is a sync standby replica, 0 otherwise.",
-                seen.isSynchronous());
+        metrics.membership(seen, inquiry);
         metrics.counter(
                 "xlog_received_location",
                 "Current location of the received Postgres transaction log, 0 if this node is not a replica.",
@@ -63,7 +64,7 @@ final class Metrics {
         metrics.gauge(
                 "postgres_in_archive_recovery",
                 "Value is 1 if Postgres is replaying from archive, 0 otherwise.",
-                false);
+                seen.replicationState().equals(Optional.of(PatroniWords.IN_ARCHIVE_RECOVERY)));
         metrics.gauge(
                 "postgres_server_version",
                 "Version of Postgres (if running), 0 otherwise.",
@@ -92,6 +93,34 @@ final class Metrics {
         metrics.certificates("not_before", "became valid", certificates, ServedCertificate::notBefore);
         metrics.certificates("not_after", "expires", certificates, ServedCertificate::notAfter);
         return metrics.text.toString();
+    }
+
+    private void membership(Snapshot seen, Inquiry inquiry) {
+        var synchronous = seen.isSynchronous(inquiry);
+        gauge("sync_standby", "Value is 1 if this node is a sync standby replica, 0 otherwise.", synchronous);
+        gauge("quorum_standby", "The same as patroni_sync_standby.", synchronous);
+        gauge("failsafe_mode_enabled", "Always 1: failsafe mode needs no configuration.", true);
+        gauge("failsafe_member", "Always 1: every member takes part in failsafe mode.", true);
+        var tags = PatroniKeys.tags(seen.config());
+        gauge(
+                "failover_priority",
+                "The tag failover_priority; 0 if this node is never promoted.",
+                tags.path("nofailover").asBoolean()
+                        ? 0
+                        : tags.path("failover_priority").asInt(PatroniTags.USUAL_PRIORITY));
+    }
+
+    private static int number(ServerState state) {
+        return switch (state) {
+            case UNKNOWN -> -1;
+            case INITIALIZING -> 0;
+            case CLONING -> 4;
+            case RUNNING -> 5;
+            case STARTING -> 6;
+            case STOPPING -> 11;
+            case ABSENT, REWINDING, STOPPED -> 12;
+            case CRASHED -> 14;
+        };
     }
 
     private void certificates(

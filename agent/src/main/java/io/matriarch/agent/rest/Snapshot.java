@@ -76,22 +76,32 @@ public record Snapshot(
     }
 
     /** Whether the leader counts what it acknowledges: in quorum mode, and if it streams from that one. */
-    boolean isSynchronous() {
+    boolean isSynchronous(Inquiry inquiry) {
         return isStreaming()
-                && config.settings().inside().upstream().isEmpty()
                 && Member.of(config.instance(), config.members())
-                        .filter(this::counts)
+                        .filter(self -> counts(self, inquiry))
                         .isPresent()
                 && leader.flatMap(id -> Member.of(id, config.members()))
                         .map(Member::address)
                         .equals(server().upstream().flatMap(PostgresReport.Upstream::address));
     }
 
-    /** Whether a leader counts what {@code member} acknowledges. */
-    boolean counts(Member member) {
+    /** Whether a leader counts what {@code member} acknowledges: by the key {@code sync}, or else by its tags. */
+    boolean counts(Member member, Inquiry inquiry) {
         return config.settings().rpoBytes() == 0
-                && !member.patroni().nosync()
-                && member.delay().isEmpty();
+                && config.settings().inside().upstream().isEmpty()
+                && inquiry.synchronous()
+                        .map(record -> record.current().standbys().contains(member.instance()))
+                        .orElseGet(() ->
+                                !member.patroni().nosync() && member.delay().isEmpty());
+    }
+
+    String name() {
+        return PatroniWords.name(config.instance(), config);
+    }
+
+    Optional<String> replicationState() {
+        return PatroniWords.replicationState(server(), config);
     }
 
     /** When what a standby replayed last was committed, as far as the host's clock says {@code now}. */

@@ -1,6 +1,7 @@
 package io.matriarch.agent.rest;
 
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PatroniApi;
@@ -86,8 +87,7 @@ public final class WriteApi {
             return refusal.get();
         }
         try {
-            var request = WriteRequests.read(
-                    call.method(), call.path(), call.body(), config.get().instance());
+            var request = WriteRequests.read(call.method(), call.path(), call.body(), config.get());
             var reply = orchestrator.ask(request, call.client());
             LOG.info(
                     "{} {} from {}: {} {}",
@@ -137,7 +137,7 @@ public final class WriteApi {
 
     private Answer outcome(RestRequest request, RestReply reply, AgentConfig config) {
         var isDone = reply.status() == RestReply.Status.ACCEPTED;
-        var member = "members/" + config.instance();
+        var member = "members/" + PatroniWords.name(config.instance(), config);
         return switch (request) {
             case RestRequest.Maintain(Maintenance.Switchover _, var due) ->
                 due.isPresent()
@@ -146,13 +146,13 @@ public final class WriteApi {
                                 ScheduleKeys.ID,
                                 true,
                                 Answer.text(ACCEPTED, "Switchover scheduled"))
-                        : leaderChange(reply, "switched");
+                        : leaderChange(reply, "switched", config);
             case RestRequest.Maintain(Maintenance.Restart _, var due) ->
                 due.isPresent()
                         ? onceShown(member, ScheduleKeys.RESTART, true, Answer.text(ACCEPTED, "Restart scheduled"))
                         : restart(reply);
             case RestRequest.Maintain _ -> Answer.text(ACCEPTED, "reload scheduled");
-            case RestRequest.Failover _ -> leaderChange(reply, "failed");
+            case RestRequest.Failover _ -> leaderChange(reply, "failed", config);
             case RestRequest.Reinitialize() -> reinitialize(reply);
             case RestRequest.SetPause(var paused) -> {
                 var settings = PatroniKeys.settings(config).put("pause", true);
@@ -192,7 +192,7 @@ public final class WriteApi {
         return answer;
     }
 
-    private Answer leaderChange(RestReply started, String verb) {
+    private Answer leaderChange(RestReply started, String verb, AgentConfig config) {
         var progress = new RestRequest.Progress(started.operation().orElseThrow());
         return await(
                         FOR_OPERATION,
@@ -205,7 +205,10 @@ public final class WriteApi {
                         : Answer.text(
                                 Answer.OK,
                                 "Successfully %s over to \"%s\""
-                                        .formatted(verb, ended.primary().orElseThrow())))
+                                        .formatted(
+                                                verb,
+                                                PatroniWords.name(
+                                                        ended.primary().orElseThrow(), config))))
                 .orElseGet(() -> unknown(started));
     }
 

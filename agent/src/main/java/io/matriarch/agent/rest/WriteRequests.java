@@ -4,15 +4,19 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -37,14 +41,16 @@ final class WriteRequests {
     }
 
     private final JsonNode body;
+    private final AgentConfig config;
 
-    private WriteRequests(JsonNode body) {
+    private WriteRequests(JsonNode body, AgentConfig config) {
+        this.config = config;
         this.body = body;
     }
 
-    /** @param self the instance of this agent */
-    static RestRequest read(String method, String path, String body, InstanceId self) throws Invalid {
-        var fields = new WriteRequests(parsed(body));
+    static RestRequest read(String method, String path, String body, AgentConfig config) throws Invalid {
+        var self = config.instance();
+        var fields = new WriteRequests(parsed(body), config);
         return switch (method + " " + path) {
             case "POST /switchover" -> fields.switchover();
             case "POST /failover" -> fields.failover();
@@ -102,14 +108,15 @@ final class WriteRequests {
             throw new Invalid("timeout is not supported: pg_rto decides when a primary is replaced");
         }
         var below = value("postgres_version", ServerVersion::parse, "a version such as 17.10");
-        var primary = value("role", WriteRequests::isPrimary, "primary or replica");
+        var primary = value("role", this::isPrimary, "primary or replica, or standby_leader in a standby cluster");
         return new RestRequest.Maintain(
                 new Maintenance.Restart(self, flag("restart_pending"), below, primary), time("schedule"));
     }
 
-    private static Optional<Boolean> isPrimary(String role) {
+    private Optional<Boolean> isPrimary(String role) {
         return switch (role) {
             case "primary", "master" -> Optional.of(true);
+            case "standby_leader" -> config.settings().inside().upstream().map(_ -> true);
             case "replica" -> Optional.of(false);
             default -> Optional.empty();
         };
@@ -118,10 +125,22 @@ final class WriteRequests {
     /** patronictl sends {@code force} whenever it is told not to prompt. If there is a task that it would cancel, the request is refused. */
     private RestRequest reinitialize() throws Invalid {
         allow("force", "from_leader");
-        if (flag("from_leader")) {
-            throw new Invalid("from_leader is not supported: the inventory decides where a copy comes from");
+        if (flag("from_leader") && !clonesTheLeader()) {
+            throw new Invalid(
+                    "from_leader cannot override clonefrom, replicatefrom or pg_clone_from; change the inventory and run `matriarch apply`");
         }
         return new RestRequest.Reinitialize();
+    }
+
+    private boolean clonesTheLeader() {
+        return config.settings()
+                        .value(NamedSetting.CLONE_FROM)
+                        .filter("backup"::equals)
+                        .isEmpty()
+                && config.members().stream()
+                        .noneMatch(member -> member.instance().equals(config.instance())
+                                ? member.patroni().replicatefrom().isPresent()
+                                : member.patroni().clonefrom());
     }
 
     private RestRequest pause() throws Invalid {
@@ -145,7 +164,11 @@ final class WriteRequests {
     }
 
     private Optional<InstanceId> instance(String field) throws Invalid {
-        return value(field, name -> Optional.of(InstanceId.parse(name)), "a member's name such as pg-test-1");
+        return value(
+                field,
+                name -> Optional.of(
+                        InstanceId.parse(MemberNames.of(config.settings()).idOf(name))),
+                "a member's name such as pg-test-1");
     }
 
     private Optional<Instant> time(String field) throws Invalid {
@@ -157,10 +180,12 @@ final class WriteRequests {
     }
 
     private boolean flag(String field) throws Invalid {
-        if (body.hasNonNull(field) && !body.get(field).isBoolean()) {
-            throw new Invalid(field + ": expected true or false");
-        }
-        return body.path(field).asBoolean(false);
+        return body.hasNonNull(field)
+                && switch (body.get(field).asText().toLowerCase(Locale.ROOT)) {
+                    case "true", "on", "yes", "1" -> true;
+                    case "false", "off", "no", "0" -> false;
+                    default -> throw new Invalid(field + ": expected true or false");
+                };
     }
 
     /** patronictl sends null or an empty string for a value that was not given. */

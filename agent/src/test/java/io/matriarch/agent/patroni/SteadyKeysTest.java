@@ -27,6 +27,12 @@ class SteadyKeysTest {
                 .contains("\"timeline\":2");
     }
 
+    @Test
+    void aNumericTagIsNoPosition() {
+        keys.of("member", "{\"tags\":{\"built\":20270101}}");
+        assertThat(keys.of("member", "{\"tags\":{\"built\":20270102}}")).contains("20270102");
+    }
+
     private static String member(String state, long position) {
         return "{\"state\":\"%s\",\"xlog_location\":%d,\"timeline\":1}".formatted(state, position);
     }

@@ -446,12 +446,13 @@ class AnswersTest {
                 .readTree(Answers.of("/cluster", new TreeMap<>(), follower(0), inquiry(keys, Optional.empty()), NOW)
                         .body());
         assertThat(body.get("members").toString())
-                .isEqualTo("[{\"name\":\"pg-test-1\",\"role\":\"sync_standby\",\"state\":\"streaming\","
-                        + "\"api_url\":\"http://10.10.10.12:8008/patroni\",\"host\":\"10.10.10.12\",\"port\":5432,"
-                        + "\"timeline\":2,\"lag\":700},"
-                        + "{\"name\":\"pg-test-2\",\"role\":\"leader\",\"state\":\"running\","
-                        + "\"api_url\":\"http://10.10.10.11:8008/patroni\",\"host\":\"10.10.10.11\",\"port\":5432,"
-                        + "\"timeline\":2}]");
+                .isEqualTo(
+                        "[{\"name\":\"pg-test-1\",\"role\":\"sync_standby\",\"quorum_standby\":true,\"state\":\"streaming\","
+                                + "\"api_url\":\"http://10.10.10.12:8008/patroni\",\"host\":\"10.10.10.12\",\"port\":5432,"
+                                + "\"timeline\":2,\"lag\":700,\"lsn\":\"0/1388\",\"receive_lag\":700,\"receive_lsn\":\"0/1388\",\"replay_lag\":1700,\"replay_lsn\":\"0/FA0\"},"
+                                + "{\"name\":\"pg-test-2\",\"role\":\"leader\",\"state\":\"running\","
+                                + "\"api_url\":\"http://10.10.10.11:8008/patroni\",\"host\":\"10.10.10.11\",\"port\":5432,"
+                                + "\"timeline\":2}]");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,7 +20,8 @@ class WriteRequestsTest {
 
     private static RestRequest read(String line, String body) throws WriteRequests.Invalid {
         var words = line.split(" ", -1);
-        return WriteRequests.read(words[0], words[1], body.replace('\'', '"'), SELF);
+        return WriteRequests.read(
+                words[0], words[1], body.replace('\'', '"'), Patroni4AnswersTest.config(PatroniTags.NONE));
     }
 
     @Test
@@ -44,13 +46,13 @@ class WriteRequestsTest {
             POST /restart      | {'shedule': '2027-01-31T02:00Z'}         | the field 'shedule' is not supported
             POST /restart      | {'schedule': '2027-01-31T02:00'}         | with a UTC offset
             POST /restart      | {'schedule': 5}                          | with a UTC offset
-            POST /restart      | {'restart_pending': 'no'}                | true or false
+            POST /restart      | {'restart_pending': 'eh'}                | true or false
             POST /restart      | []                                       | a JSON object
             POST /restart      | {} {                                     | not valid JSON
             POST /switchover   | {'candidate': 'pg-test-2'}               | must name the current leader
             POST /failover     | {'candidate': 'db.example'}              | a member's name
             POST /failover     | {'scheduled_at': '2027-01-31T02:00Z'}    | cannot be scheduled
-            POST /reinitialize | {'from_leader': true}                    | from_leader is not supported
+            POST /restart      | {'role': 'standby_leader'}               | in a standby cluster
             PATCH /config      | {'pause': true, 'ttl': 60}               | matriarch apply
             PUT /config        | {'pause': true}                          | matriarch apply
             POST /sigterm      | {}                                       | does not support
@@ -59,5 +61,23 @@ class WriteRequestsTest {
         assertThatThrownBy(() -> read(line, body))
                 .isInstanceOf(WriteRequests.Invalid.class)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void readsPatroniNamesAndBooleansInWords() throws Exception {
+        assertThat(read("POST /failover", "{'candidate': 'pgnode01'}"))
+                .isEqualTo(new RestRequest.Failover(Optional.empty(), SELF));
+        assertThat(read("POST /restart", "{'restart_pending': 'True'}"))
+                .isEqualTo(new RestRequest.Maintain(Maintenance.Restart.of(SELF, true), Optional.empty()));
+    }
+
+    @Test
+    void acceptsFromLeaderWhereTheLeaderIsCloned() throws Exception {
+        var body = "{\"from_leader\": true}";
+        assertThat(read("POST /reinitialize", body)).isEqualTo(new RestRequest.Reinitialize());
+        var cascaded = Patroni4AnswersTest.config(
+                new PatroniTags(false, false, false, false, Optional.of(InstanceId.parse("pg-test-2"))));
+        assertThatThrownBy(() -> WriteRequests.read("POST", "/reinitialize", body, cascaded))
+                .hasMessageContaining("from_leader cannot override");
     }
 }

@@ -1,0 +1,46 @@
+package io.matriarch.agent;
+
+import io.matriarch.lease.StandbyKey;
+import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+
+/** The key {@code sync} for health checks. One caller at a time reads it, briefly; the others, and all while etcd is away, get the last value. */
+final class SyncKeyCache {
+
+    private static final String KEY = "sync";
+    private static final Duration MAX_AGE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+
+    private final BiFunction<List<String>, Duration, Optional<SortedMap<String, String>>> etcd;
+    private final Ticker ticker;
+    private final ReentrantLock reading = new ReentrantLock();
+    private volatile Deadline expiry;
+    private volatile Optional<StandbyRecord> last = Optional.empty();
+
+    SyncKeyCache(BiFunction<List<String>, Duration, Optional<SortedMap<String, String>>> etcd, Ticker ticker) {
+        this.etcd = etcd;
+        this.ticker = ticker;
+        expiry = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    Optional<StandbyRecord> get() {
+        if (expiry.hasPassed() && reading.tryLock()) {
+            try {
+                etcd.apply(List.of(KEY), TIMEOUT)
+                        .ifPresent(keys ->
+                                last = Optional.ofNullable(keys.get(KEY)).flatMap(StandbyKey::parse));
+                expiry = Deadline.in(MAX_AGE, ticker);
+            } finally {
+                reading.unlock();
+            }
+        }
+        return last;
+    }
+}
