@@ -61,7 +61,7 @@ groups:
           description: "Run `matriarch explain {{ $labels.cls }}` for the reason."
 
       - alert: ClusterNotWhole
-        expr: sum by (cls) (matriarch_instances{state!~"running|streaming"}) > 0
+        expr: sum by (cls) (matriarch_instances{state!~"running|streaming|in archive recovery"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -154,7 +154,7 @@ groups:
           summary: "Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.ins }}"
 
       - alert: ReplicaDoesNotStream
-        expr: patroni_replica == 1 and patroni_postgres_streaming == 0
+        expr: patroni_replica == 1 and patroni_postgres_streaming == 0 unless patroni_postgres_in_archive_recovery == 1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -18,7 +18,7 @@ export const RISK_TONES: Record<Risk["level"], Tone> = {
 
 export function toneOf({ role, state }: Row): Tone {
   if (role === "leader") return state === "running" ? "ok" : "critical";
-  if (state === "streaming" || state === "delayed") return "ok";
+  if (state === "streaming" || state === "delayed" || state === "in archive recovery") return "ok";
   return ["unreachable", "crashed", "stopped"].includes(state) ? "critical" : "warning";
 }
 

@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment.Follow;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.SharedWal;
@@ -165,6 +166,10 @@ final class Following {
             changeOver(turn, leader);
             return;
         }
+        if (Member.isNostream(turn.config.instance(), turn.config.members())) {
+            recoverFromArchive(turn, leader);
+            return;
+        }
         if (isStreamingFrom(turn, leader) && !turn.server.storage().wal().needsRestart()) {
             RepairProgress.streams(turn);
             if (turn.server.leftover() && turn.duty.side().isEmpty()) {
@@ -305,6 +310,46 @@ final class Following {
         if (turn.duty.side().isEmpty()
                 && turn.isDue(since + SHOULD_STREAM.toNanos())
                 && RepairProgress.beginCheck(turn, pauseAfterCheck(turn.repair.checks()))) {
+            turn.serve(new ServerWork.CheckFit(leader));
+        }
+    }
+
+    /**
+     * A running standby that is tagged nostream. It waits for the next WAL segment most of the time, which is no stall. Each comparison with the
+     * leader also fetches the timeline history.
+     */
+    private static void recoverFromArchive(Turn turn, Upstream leader) {
+        var fits = false;
+        switch (turn.repair.fit().orElseGet(Fit.Untold::new)) {
+            case Fit.Diverged _, Fit.OtherFork _ -> {
+                if (turn.mayTry()) {
+                    turn.serve(turn.stop());
+                }
+                return;
+            }
+            // With a repository that is not shared, one clone would follow another.
+            case Fit.WalRemoved(var why) ->
+                turn.blockedBy(
+                        "%s, and the archive lacks it; check that all hosts share the repository, then run `matriarch reinit`"
+                                .formatted(why));
+            case Fit.Foreign(var theirs) -> turn.blockedBy("the upstream has a different system identifier: " + theirs);
+            case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ ->
+                fits = turn.server.seen().state() == ServerState.RUNNING;
+            case Fit.Unknown _, Fit.Untold _, Fit.Ahead _ -> {}
+        }
+        if (turn.duty.side().isPresent()) {
+            return;
+        }
+        if (fits && turn.server.storage().wal().needsRestart()) {
+            restart(turn);
+        } else if (fits && turn.server.leftover() && turn.mayTry()) {
+            turn.serve(new ServerWork.DiscardReplaced());
+        } else if (fits && !turn.server.converged()) {
+            turn.serve(new ServerWork.Converge());
+        } else if (RepairProgress.beginCheck(turn, pauseAfterCheck(turn.repair.checks()))) {
+            if (fits) {
+                RepairProgress.recoversFromArchive(turn);
+            }
             turn.serve(new ServerWork.CheckFit(leader));
         }
     }

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.protocol.agent.Assignment.Follow;
 import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import java.time.Duration;
 import java.util.Optional;
@@ -56,6 +57,7 @@ record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notB
         return turn.pledge.assignment().orElse(null) instanceof Follow follow
                         && follow.leaderReady()
                         && follow.nameEpoch().isPresent()
+                        && !Member.isNostream(turn.config.instance(), turn.config.members())
                         && turn.server.isUp()
                         && !turn.server.mayWrite()
                 ? Optional.of(follow)

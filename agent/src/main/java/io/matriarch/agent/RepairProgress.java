@@ -47,6 +47,11 @@ final class RepairProgress {
         }
     }
 
+    /** A standby that is tagged nostream runs and can get the WAL that it needs. */
+    static void recoversFromArchive(Turn turn) {
+        turn.repair = turn.repair.onlyAClone(false).with(Stall.NONE);
+    }
+
     /** The standby gets time to connect before it is compared with its upstream again. */
     static void awaitStreaming(Turn turn) {
         turn.repair = turn.repair.checkNotBefore(turn.in(Following.SHOULD_STREAM));

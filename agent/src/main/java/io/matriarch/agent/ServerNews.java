@@ -132,12 +132,13 @@ final class ServerNews {
         return somebodyLeft || turn.hasCome(server.convergedNanos() + SLOTS_SEEN_TO.toNanos());
     }
 
-    /** The slot of one that was removed cannot be dropped before PostgreSQL has noticed that it is gone. */
+    /** The slot of one that was removed, or tagged nostream, cannot be dropped before PostgreSQL has noticed that it is gone. */
     private static boolean hasServedAFormerMember(Turn turn) {
         return turn.server.seen().standbys().stream()
                 .map(StandbyLink::applicationName)
-                .filter(name ->
-                        turn.config.members().stream().noneMatch(member -> StandbyName.isOf(member.instance(), name)))
+                .filter(name -> turn.config.members().stream()
+                        .noneMatch(member -> StandbyName.isOf(member.instance(), name)
+                                && !member.patroni().nostream()))
                 .anyMatch(name -> StandbyName.isIn(turn.config.instance().cluster(), name));
     }
 

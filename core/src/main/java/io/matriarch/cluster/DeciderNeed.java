@@ -93,6 +93,10 @@ public final class DeciderNeed {
                     AgentReactions.supervises(own.task().get())
                             && report.outcomeOf(own.task().get().operation()).isPresent());
         }
+        // It is neither a candidate nor a witness.
+        if (own.spec().patroni().nostream()) {
+            return Optional.empty();
+        }
         var upstream = report.postgres().upstream().filter(PostgresReport.Upstream::streaming);
         if (own.membership() != Membership.JOINED) {
             return because("it streams and has not joined", upstream.isPresent());

@@ -36,13 +36,14 @@ final class MembershipProgress {
     private static Optional<ClusterEvent> event(
             ClusterState state, Observations seen, Timings timings, InstanceState instance, Instant now) {
         var node = seen.node(instance.id());
-        if (Streaming.isConfirmed(state, seen, instance.id())) {
+        var fromArchive = Streaming.isInArchiveRecovery(state, seen, instance);
+        if (fromArchive || Streaming.isConfirmed(state, seen, instance.id())) {
             return instance.membership() == Membership.JOINED
                     ? Optional.empty()
                     : Optional.of(new InstanceJoined(
                             instance.id(),
                             state.leader().orElseThrow().timeline(),
-                            "streaming from the leader",
+                            fromArchive ? "in archive recovery" : "streaming from the leader",
                             node.postgres()
                                     .flatMap(PostgresReport::quarantined)
                                     .filter(wal -> isOfThisAbsence(wal, instance, timings)),

@@ -198,7 +198,8 @@ final class RolloutProgress {
     /** So that somebody could take over, and so that in quorum mode writes do not wait; the only standby has to go all the same. */
     private boolean isEnoughWithout(InstanceId id) {
         var others = instances()
-                .filter(other -> Streaming.delay(state, other).isEmpty())
+                .filter(other -> Streaming.delay(state, other).isEmpty()
+                        && !other.spec().patroni().nostream())
                 .map(InstanceState::id)
                 .filter(other -> !other.equals(id) && !state.isLedBy(other))
                 .toList();

@@ -97,7 +97,8 @@ final class RotationProgress {
             return Optional.of("PgBouncer logs in with it");
         }
         return state.instances().values().stream()
-                .filter(instance -> instance.spec().delay().isPresent())
+                .filter(instance -> instance.spec().delay().isPresent()
+                        || instance.spec().patroni().nostream())
                 .findFirst()
                 .map(delayed -> "the exporter of the delayed standby %s logs in with it".formatted(delayed.id()));
     }

@@ -19,7 +19,11 @@ import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** What other roles and tags do to instances that run. */
@@ -223,5 +227,28 @@ class TagsTest {
         scene.streamedFromBy(2, 3);
         assertThat(Streaming.isConfirmed(scene.state(), scene.seen(), instance(3)))
                 .isTrue();
+    }
+
+    @Test
+    void aNostreamStandbyIsNotLostWhileItRuns() {
+        var scene = aCluster();
+        var nostream = new PatroniTags(
+                true,
+                false,
+                true,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new TreeMap<>(Map.of("nostream", "true"))),
+                Optional.of(new TreeSet<>(List.of("nostream"))));
+        scene.commanded(declaring(scene, 3, DeclaredRole.REPLICA, nostream));
+        scene.streamedFromBy(1, 2).cutOffStandbyAt(3, "0/2000000").after(Duration.ofMinutes(5));
+        scene.primaryAt(1, "0/3000000").streamedFromBy(1, 2).standbyAt(2, "0/3000000");
+        scene.cutOffStandbyAt(3, "0/2000000").react();
+        assertThat(scene.recorded()).hasOnlyElementsOfType(InstanceRedeclared.class);
+        assertThat(InstanceRows.of(scene.state(), scene.seen()).getLast().state())
+                .isEqualTo("in archive recovery");
+        scene.hostVanishes(3).react();
+        assertThat(scene.recorded().getLast()).isInstanceOf(InstanceLost.class);
     }
 }

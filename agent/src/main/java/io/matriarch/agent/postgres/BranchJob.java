@@ -109,6 +109,7 @@ record BranchJob(JobRun run) {
     private void copyLogins(Sql copy) throws IOException {
         try (var live = run.host().connect(run.settings())) {
             var isCurrent = run.settings().delay().isEmpty()
+                    && !run.settings().isNostream()
                     && live.ask(ANSWER, connection -> true).toOptional().isPresent();
             if (!isCurrent) {
                 LOG.info("the server is down or delayed, so the branch has only the logins of the inventory");

@@ -220,14 +220,13 @@ final class Comparison {
         if (!there && !isArchived(end, theirs.history())) {
             return new Fit.WalRemoved(leader.instance() + " has removed the WAL after " + end);
         }
-        if (kept.slotLost() && now.isMember(leader)) {
+        if (kept.slotLost() && now.isMember(leader) && !now.isNostream()) {
             reserve(leader, history, slot);
         }
-        if (there) {
-            return new Fit.CanStream();
+        if (!there || now.isNostream()) {
+            histories.learn(theirs.history());
         }
-        histories.learn(theirs.history());
-        return new Fit.InArchive();
+        return there ? new Fit.CanStream() : new Fit.InArchive();
     }
 
     private boolean isArchived(Lsn position, TimelineHistory leader) throws IOException {
@@ -240,7 +239,7 @@ final class Comparison {
     /** So that the leader still has the WAL when it is asked for. */
     void reserveWal(Upstream leader) {
         var now = settings.get();
-        if (now.isMember(leader)) {
+        if (now.isMember(leader) && !now.isNostream()) {
             try (var history = historyOf(leader)) {
                 reserve(leader, history, now.instance().slotName());
             }

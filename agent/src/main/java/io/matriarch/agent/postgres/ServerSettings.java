@@ -106,6 +106,10 @@ public record ServerSettings(
         return Member.delay(instance, members, cluster);
     }
 
+    boolean isNostream() {
+        return Member.isNostream(instance, members);
+    }
+
     /** Whether that is a member of the cluster. Elsewhere nothing is left behind, such as a slot that keeps WAL for ever. */
     boolean isMember(Upstream server) {
         return members.stream().anyMatch(member -> member.instance().value().equals(server.instance()));

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which physical replication slots a server has: one for every other member. Those of a primary keep WAL from the first; those of a
+ * Which physical replication slots a server has: one for every other member that streams. Those of a primary keep WAL from the first; those of a
  * standby, which may be the next leader at any moment, keep none until somebody streams by them. Where members stream from others than the
  * leader, {@link WalKeeping} says who keeps it.
  */
@@ -57,7 +57,8 @@ final class SlotConvergence {
         // Whether it is to keep WAL, by name.
         var wanted = new LinkedHashMap<String, Boolean>();
         members.stream()
-                .filter(member -> !member.instance().equals(self))
+                .filter(member ->
+                        !member.instance().equals(self) && !member.patroni().nostream())
                 .forEach(member -> wanted.put(
                         member.instance().slotName(),
                         WalKeeping.isFor(member, self, members, primary, other -> isActive(other, present))));

@@ -70,6 +70,9 @@ final class UpgradeRehearsal {
         }
         var notes = new ArrayList<>(warnings);
         settings.delay().ifPresent(_ -> notes.add("a delayed standby cannot be linked: it will be cloned"));
+        if (settings.isNostream()) {
+            notes.add("a nostream standby is not waited for: expect it to be cloned");
+        }
         return StepResult.done(UpgradeStep.CHECK, notes);
     }
 

@@ -101,7 +101,7 @@ public record RowBody(
     public boolean isWell() {
         return switch (role) {
             case "leader" -> state.equals("running");
-            default -> state.equals("streaming") || state.equals("delayed");
+            default -> state.equals("streaming") || state.equals("delayed") || state.equals("in archive recovery");
         };
     }
 }

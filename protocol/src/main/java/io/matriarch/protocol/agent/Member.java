@@ -47,6 +47,13 @@ public record Member(
                 .or(() -> cluster.inside().upstream().flatMap(UpstreamSpec::delay));
     }
 
+    /** Whether that instance replays WAL from the archive only. */
+    public static boolean isNostream(InstanceId instance, List<Member> members) {
+        return of(instance, members)
+                .filter(member -> member.patroni().nostream())
+                .isPresent();
+    }
+
     /** That instance among {@code members}. */
     public static Optional<Member> of(InstanceId instance, List<Member> members) {
         // A loop: agents ask at each look.
