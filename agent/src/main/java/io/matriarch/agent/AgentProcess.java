@@ -170,8 +170,18 @@ final class AgentProcess {
     }
 
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
-        var inquiry = new Inquiries(lease, walDirectory.resolveSibling("postmaster.pid"), clock, certificates::served);
-        return RestServer.start(RestServer.addressOf(config), https, snapshot, inquiry, ticker)
+        var inquiry = new Inquiries(
+                lease,
+                walDirectory.resolveSibling("postmaster.pid"),
+                clock,
+                certificates::served,
+                new SyncKeyCache(lease::shown, ticker));
+        return RestServer.start(
+                        RestServer.addressOf(config),
+                        https,
+                        snapshot,
+                        inquiry,
+                        ticker)
                 .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()));
     }
 

@@ -165,7 +165,7 @@ refuseIf(leader.usersFile("sslcert").isPresent(), "the leader shows its upstream
         refuseIf(
                 !server.system().equals(survey.primary().server().system()),
                 "its system identifier differs from the primary's");
-        refuseIf(server.standby() && server.upstream().isEmpty(), "the standby is not streaming");
+        refuseIf(server.standby() && server.upstream().isEmpty(), "the standby is not streaming" + (host.patroni().filter(own -> own.tags().path("nostream").asBoolean()).isPresent() ? "; remove its tag nostream until Matriarch has the backup repository" : ""));
         refuseIf(
                 host.equals(survey.primary()) && !instance.role().mayLead(),
                 "it is the primary, but its pg_role is never promoted");
