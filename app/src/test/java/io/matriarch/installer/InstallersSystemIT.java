@@ -73,7 +73,8 @@ final class InstallersSystemIT {
         assertThat(lab.run(primary, "cat /pg/log/callbacks"))
                 .containsPattern("on_role_change (primary|master) pg-test");
         awaitSynchronizedSlot(primary);
-        beginEndlessBackup(primary);
+        assertThat(lab.ask(1, "show data_directory")).as("pg1-path of Pigsty's pgBackRest").isEqualTo("/pg/data");
+beginEndlessBackup(primary);
         release("pg-test", primary);
         assertThat(lab.hosts.run(primary, "pgrep -a pgbackrest").output()).doesNotContain(" backup");
         assertThat(lab.ask(primary, "show archive_command")).isEqualTo("/bin/true");

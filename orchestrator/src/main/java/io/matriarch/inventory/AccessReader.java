@@ -179,10 +179,8 @@ final class AccessReader {
         if (name.isEmpty()) {
             return List.of(line);
         }
-        var networks = ofPooler
-                        || line.users()
-                                .equals(ReplicationRole.read(host, reader).value())
-                ? reader.addresses().networks(at, name.get())
+        var networks = ofPooler || (!line.method().equals("reject") && line.users()
+                                .equals(ReplicationRole.read(host, reader).value())) ? reader.addresses().networks(at, name.get())
                 : List.<String>of();
         if (networks.isEmpty()) {
             reader.findings()

@@ -152,7 +152,7 @@ describe_host() {
 describe_patroni() {
     found=$(patroni describe) || exit 1
     if [ -n "$found" ]; then
-        echo "patroni $found"
+        printf 'patroni %s\n' "$found"
     elif [ -e "$data/patroni.dynamic.json" ] && grep -sx patroni /proc/[0-9]*/comm | while IFS=: read -r file _; do
         [ -O "$file" ] || echo other
     done | grep -q other; then
@@ -233,6 +233,7 @@ replace_file() { # FILE [MODE], from stdin
 prepare() {
     log_in
     { setting config_file && setting hba_file && setting ident_file; } >"$adopted/paths" || exit 1
+    setting data_directory >"$adopted/data-directory" || exit 1
     read_paths
     [ -d "$adopted/original" ] || save_originals || exit 1
     copy_if_there "$adopted/original/pg_hba.conf" "$adopted/pg_hba.conf" &&
@@ -249,7 +250,7 @@ prepare() {
         ln -sfn "$socket" "$home/sockets" || exit 1
     fi
     rm -f "$home/released" "$agent/config.json" "$agent/state.json"
-    sync "$home" "$adopted" "$adopted"/*.conf "$adopted"/original/*
+    sync "$home" "$adopted" "$adopted"/*.conf "$adopted/data-directory" "$adopted"/original/*
 }
 
 # SIGKILL, because only a Patroni that exits by itself can stop PostgreSQL. A unit would be restarted then, so systemd stops that one.
@@ -405,7 +406,7 @@ case $action in
     drop-former-slots) log_in && drop_slots "$(cat "$adopted/slots")" ;;
     drop-slots) log_in && drop_slots "$@" ;;
     list-slots) log_in && echo "select 'slot ' || slot_name from pg_replication_slots where not temporary" | sql ;;
-    saved-patroni) [ ! -e "$adopted/patroni.json" ] || { found=$(patroni saved) && echo "patroni $found"; } ;;
+    saved-patroni) [ ! -e "$adopted/patroni.json" ] || { found=$(patroni saved) && printf 'patroni %s\n' "$found"; } ;;
     stop-agent) stop_agent "$@" ;;
     leave-alone) leave_alone ;;
     restore) restore ;;

@@ -52,7 +52,7 @@ record BackrestConfiguration(
             lines.addAll(asynchronousPush(repositories.getFirst()));
         }
         lines.add("\n[" + settings.instance().cluster() + "]");
-        lines.add("pg1-path=" + home.data());
+        lines.add("pg1-path=" + InheritedConfiguration.spelledData(home));
         lines.add("pg1-port=" + settings.cluster().port());
         lines.add("pg1-socket-path=" + sockets);
         lines.add("pg1-user=" + Configuration.SUPERUSER);

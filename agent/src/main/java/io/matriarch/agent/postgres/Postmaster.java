@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import java.util.function.Supplier;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Deadline;
 import java.io.File;
@@ -30,6 +31,7 @@ final class Postmaster {
 
     private final OsAccount account;
     private final Path data;
+private final Supplier<Path> spelledData;
     private final Path log;
     private final Processes processes;
     private final Waiting waiting;
@@ -38,9 +40,9 @@ final class Postmaster {
     private volatile @Nullable Process child;
     private volatile Processes.@Nullable Stat main;
 
-    Postmaster(OsAccount account, Path data, Path log, Processes processes, Waiting waiting) {
+    Postmaster(OsAccount account, Path data, Supplier<Path> spelledData, Path log, Processes processes, Waiting waiting) {
         this.account = account;
-        this.data = data;
+        this.data = data; this.spelledData = spelledData;
         this.log = log;
         this.processes = processes;
         this.waiting = waiting;
@@ -110,7 +112,7 @@ final class Postmaster {
     private Process launch(Programs programs) throws IOException {
         // The working directory marks it as ours from its first moment on.
         var builder = new ProcessBuilder(
-                        account.command(List.of(programs.of("postgres").toString(), "-D", data.toString())))
+                        account.command(List.of(programs.of("postgres").toString(), "-D", spelledData.get().toString())))
                 .directory(data.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)

@@ -86,18 +86,17 @@ final class UserSlots implements AutoCloseable {
     private synchronized SlotReport slots(PostgresReport report, ServerSettings settings, boolean acts) {
         var warnings = report.userSlots().warnings();
         if (!settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow()
-                && (report.isWritable() || report.version().orElse(0) < FIRST_WITH_SLOT_SYNC)) {
+                && report.version().orElse(0) < FIRST_WITH_SLOT_SYNC) {
             forget();
             return new SlotReport(List.of(), new TreeMap<>(), warnings, false);
         }
         if (report.isWritable()) {
-            return ofPrimary(
-                    report.userSlots().ready().stream()
+            var own = ofPrimary(report.userSlots().ready().stream()
                             .filter(name -> ReplicationSlot.isOfAUser(
                                     name, settings.instance().cluster()))
-                            .toList(),
-                    warnings);
-        }
+                            .toList(), warnings);
+// Without pg_slot_sync nothing waits for these slots, but one that a promotion has lost is still reported.
+return settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow() ? own : new SlotReport(List.of(), new TreeMap<>(), own.warnings(), false); }
         unreadyAtPromotion.clear();
         var streams =
                 report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
