@@ -104,7 +104,7 @@ public final class TestSshd implements AutoCloseable {
     public void cutConnections() {
         var connections = process()
                 .descendants()
-                .filter(each -> each.info().command().orElse("").endsWith("sshd"))
+                .filter(each -> each.info().command().orElse("").matches(".*sshd(-session|-auth)?"))
                 .toList();
         connections.forEach(ProcessHandle::destroyForcibly);
         Eventually.within(START_LIMIT, () -> connections.stream().noneMatch(ProcessHandle::isAlive));
@@ -114,7 +114,7 @@ public final class TestSshd implements AutoCloseable {
     public void freezeConnections() {
         process()
                 .descendants()
-                .filter(each -> each.info().command().orElse("").endsWith("sshd"))
+                .filter(each -> each.info().command().orElse("").matches(".*sshd(-session|-auth)?"))
                 .forEach(each -> run("kill", "-STOP", Long.toString(each.pid())));
     }
 
