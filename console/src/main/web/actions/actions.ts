@@ -26,7 +26,7 @@ function ifLastReplica(cluster: Cluster, instance: string): string[] {
   const others = replicas(cluster).filter((row) => row.instance !== instance && toneOf(row) === "ok");
   return others.length > 0
     ? []
-    : ["No other replica is healthy. Until this one is back no failover is possible, and with pg_rpo 0 commits wait."];
+    : ["No other replica is healthy. Until this one is back no failover is possible; with pg_rpo 0 commits can wait."];
 }
 
 export const SWITCHOVER: Action = {

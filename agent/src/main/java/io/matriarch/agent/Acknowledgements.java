@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Assignment.Quorum;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -11,6 +12,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -91,7 +93,7 @@ final class Acknowledgements {
             return;
         }
         var record = stored.get().record();
-        var wanted = goal.quorum().map(quorum -> wanted(quorum, record)).orElse(StandbySet.NONE);
+        var wanted = goal.quorum().map(quorum -> wanted(turn, quorum, record)).orElse(StandbySet.NONE);
         if (!record.current().equals(wanted)) {
             // Once nobody is counted the others wait for the lease alone, not for what standbys have said.
             if (!wanted.isEmpty() || turn.isLeasedForAsLong()) {
@@ -107,12 +109,21 @@ final class Acknowledgements {
         }
     }
 
-    /**
-     * Nobody decides in quorum mode that writes shall wait for nobody any more. Who says so has not heard yet for whom they wait, as an orchestrator
-     * that is not alone.
-     */
-    private static StandbySet wanted(Quorum quorum, StandbyRecord record) {
-        return quorum.standbys().isEmpty() ? record.current() : quorum.standbys();
+    /** The empty set can come from a decider whose state is outdated, so the primary follows it only if it sees the reason itself. */
+    private static StandbySet wanted(Turn turn, Quorum quorum, StandbyRecord record) {
+        return quorum.standbys().isEmpty() && !mayGoOnAlone(turn, record) ? record.current() : quorum.standbys();
+    }
+
+    /** While the empty set is still in force, no heartbeat write shows whether commits wait, and no guarantee is given up. */
+    private static boolean mayGoOnAlone(Turn turn, StandbyRecord record) {
+        return !SyncPolicy.of(turn.config.settings()).strict()
+                && (Singing.ailment(turn).equals(Optional.of(Ailment.COMMITS_WAIT))
+                        || record.inForce().contains(StandbySet.NONE)
+                        || turn.config.members().stream()
+                                .filter(member -> record.current().standbys().contains(member.instance()))
+                                .allMatch(member -> member.delay().isPresent()
+                                        || member.patroni().nosync()
+                                        || member.patroni().syncPriority() == 0));
     }
 
     /** It may have led before, in an epoch in which it waited for standbys that stream under other names by now. */

@@ -117,7 +117,9 @@ final class Singing {
         if (canary.plain().has(sung.id())) {
             turn.canary = canary.withPlain(canary.plain().landed(answered));
             if (sung.outcome() instanceof Outcome.Done && waitsForNoStandby(turn)) {
-                turn.canary = turn.canary.acknowledged(turn.pledge.accepted());
+                // No counted one follows that would end the wait for the last standby.
+                turn.canary =
+                        turn.canary.withCounted(canary.counted().landed(true)).acknowledged(turn.pledge.accepted());
             }
         } else if (canary.counted().has(sung.id())) {
             var count = canary.counted().flight().flatMap(Flight::count);

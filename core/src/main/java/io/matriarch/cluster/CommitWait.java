@@ -6,6 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.failover.FailoverDecision;
+import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.OperationId;
@@ -33,16 +34,15 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
                 .filter(leader -> context.seen()
                         .node(leader.instance())
                         .word()
-                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context, leader))
+                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context.seen(), leader))
                         .isPresent())
                 .map(leader -> new CommitWait(context, leader))
                 .stream();
     }
 
     /** Until a standby has caught up once, the agent's heartbeat writes wait for none, and so do not show that commits do. */
-    private static boolean awaitsFirstStandby(DecisionContext context, Leadership leader) {
-        return context.seen()
-                .standbysOf(leader.epoch())
+    static boolean awaitsFirstStandby(Observations seen, Leadership leader) {
+        return seen.standbysOf(leader.epoch())
                 .filter(stored -> stored.record().former().contains(StandbySet.NONE))
                 .isPresent();
     }
@@ -90,7 +90,7 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
 
     @Override
     public Optional<Ending> force() {
-        // Within its epoch an agent never gives up its last synchronous standby.
+        // With pg_sync_strict an agent never gives up its last synchronous standby within its epoch.
         var started = new FailoverDecision(context.state(), context.seen(), context.now())
                 .withoutStandbys(context.ids().next(), leader);
         return Optional.of(Ending.through(started.operation(), List.of(started), "no commit" + LostHosts.ONE_COPY))

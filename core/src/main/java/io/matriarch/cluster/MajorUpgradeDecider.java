@@ -11,6 +11,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -133,8 +134,10 @@ final class MajorUpgradeDecider {
         if (state.isQuorum()
                 && !state.standbys().isEmpty()
                 && plan.fallback().filter(id -> !leavesAnAcknowledger(id)).isPresent()) {
-            reasons.add(
-                    "with pg_rpo 0 writes need a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
+            reasons.add((SyncPolicy.of(state.settings()).strict()
+                            ? "with pg_rpo 0 writes need"
+                            : "with pg_rpo 0 an upgrade needs")
+                    + " a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
         }
         return reasons;
     }

@@ -12,6 +12,7 @@ import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.RestartPlan;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.ServerVersion;
@@ -138,7 +139,13 @@ final class RestartPlanner {
                 .map(InstanceState::id)
                 .toList();
         if (state.isQuorum() && synchronous.size() == 1 && (standbys.containsAll(synchronous) || isInScope(primary))) {
-            warnings.add("there is only one synchronous standby, so commits wait during each restart");
+            warnings.add("there is only one synchronous standby, so commits wait "
+                    + (SyncPolicy.of(state.settings()).strict()
+                            ? "during each restart"
+                            : "some seconds at each restart" + LostHosts.ONE_COPY));
+        } else if (CommitWarning.needsAll(state.standbys(), state)
+                && (state.standbys().count(standbys) > 0 || isInScope(primary))) {
+            warnings.add("every commit needs all synchronous standbys, so commits wait some seconds when one restarts");
         }
         return new RestartPlan(
                 scope,

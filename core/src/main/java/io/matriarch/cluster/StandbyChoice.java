@@ -4,10 +4,10 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
-import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -15,7 +15,7 @@ import java.util.TreeSet;
 
 /**
  * Whose acknowledgements the leader shall count, in quorum mode; asked only while the leader is well. Who streams comes in at once;
- * who has not streamed for a while goes, so that a failover does not depend on it. Never all of them: while nobody streams, writes wait.
+ * who has not streamed for a while goes, so that a failover does not depend on it. The last one goes only with {@code pg_sync_strict: false}.
  */
 final class StandbyChoice {
 
@@ -28,15 +28,27 @@ final class StandbyChoice {
         var primary = state.leader().orElseThrow().instance();
         var available = there(state, seen, timings, now);
         var there = Zones.of(state).synchronousFor(primary, available);
-        var wanted = doesAnHeirStream(state, seen, there) ? state.standbysOf(there) : StandbySet.of(there);
-        if (wanted.isEmpty() || wanted.standbys().equals(state.standbys().standbys())) {
+        var wanted = doesAnHeirStream(state, seen, there) ? state.standbysOf(there) : state.quorumOf(there);
+        if (wanted.equals(state.standbys()) || (wanted.isEmpty() && !goesOnAlone(state, seen))) {
             return Optional.empty();
         }
         return Optional.of(new StandbySetChosen(
-                state.leader().orElseThrow().epoch(),
-                wanted,
-                reason(state.standbys().standbys(), wanted.standbys(), available, there),
-                now));
+                state.leader().orElseThrow().epoch(), wanted, reason(state, wanted.standbys(), available, there), now));
+    }
+
+    /** A standby whose agent is unreachable may still acknowledge, and is kept for as long as the primary shows that it does. */
+    private static boolean goesOnAlone(ClusterState state, Observations seen) {
+        var leader = state.leader().orElseThrow();
+        var primary = seen.node(leader.instance());
+        return !SyncPolicy.of(state.settings()).strict()
+                && primary.word()
+                        .filter(report -> report.commitsWait()
+                                || CommitWait.awaitsFirstStandby(seen, leader)
+                                || state.standbys().standbys().stream()
+                                        .flatMap(id -> state.instance(id).stream())
+                                        .noneMatch(standby -> mayAcknowledge(state, standby)
+                                                && Streaming.isListed(state, primary, standby.id())))
+                        .isPresent();
     }
 
     private static SortedSet<InstanceId> there(ClusterState state, Observations seen, Timings timings, Instant now) {
@@ -73,10 +85,14 @@ final class StandbyChoice {
     }
 
     private static String reason(
-            SortedSet<InstanceId> before,
+            ClusterState state,
             SortedSet<InstanceId> after,
             SortedSet<InstanceId> available,
             SortedSet<InstanceId> inZones) {
+        var before = state.standbys().standbys();
+        if (before.equals(after)) {
+            return "pg_sync_node_count has changed";
+        }
         var come = new TreeSet<>(after);
         come.removeAll(before);
         var gone = new TreeSet<>(before);
@@ -84,10 +100,19 @@ final class StandbyChoice {
         var words = new java.util.ArrayList<String>();
         come.forEach(id -> words.add(
                 id + (available.contains(id) ? " is streaming" : " is required because it is in another zone")));
-        gone.forEach(id -> words.add(id
-                + (available.contains(id) && !inZones.contains(id)
-                        ? " is in the primary's zone"
-                        : " stopped streaming")));
-        return String.join(", ", words);
+        gone.forEach(id -> words.add(id + whyGone(state, id, available, inZones)));
+        return String.join(", ", words) + (after.isEmpty() ? "; pg_sync_strict is false" + LostHosts.ONE_COPY : "");
+    }
+
+    private static String whyGone(
+            ClusterState state, InstanceId id, SortedSet<InstanceId> available, SortedSet<InstanceId> inZones) {
+        if (available.contains(id)) {
+            return inZones.contains(id) ? " ranks below the others" : " is in the primary's zone";
+        }
+        return state.instance(id)
+                        .filter(standby -> !mayAcknowledge(state, standby))
+                        .isPresent()
+                ? " may no longer be synchronous"
+                : " stopped streaming";
     }
 }

@@ -18,6 +18,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,12 +119,15 @@ public final class PledgedStandbys {
 
     /**
      * Whether the choice is put off for a reachable standby that has not detached yet. Enough others may have, but with a zone policy that one
-     * can be the preferred candidate, or the only synchronous standby of another zone for the next primary. It can also be the only one without damaged pages.
+     * can be the preferred candidate, or the only synchronous standby of another zone for the next primary. It can also be the only one without damaged pages,
+     * or be needed for {@code pg_sync_node_count}.
      */
     public boolean awaitsOthers(LeadershipChange.Revocation change, Instant now) {
         var hasDamaged = pledged.keySet().stream()
                 .anyMatch(id -> LastResorts.pageDamage(seen, id).isPresent());
-        return (hasDamaged || !zones.policy().equals(ZonePolicy.NONE))
+        return (hasDamaged
+                        || SyncPolicy.of(state.settings()).nodeCount().isPresent()
+                        || !zones.policy().equals(ZonePolicy.NONE))
                 && !areAllThatAnswer()
                 && now.isBefore(change.startedAt().plus(ZONE_WAIT));
     }
@@ -337,7 +341,7 @@ public final class PledgedStandbys {
                 .filter(id -> !seen.node(id).isOfAnotherSystem(state))
                 .toList();
         return there.isEmpty()
-                ? zones.restrict(next, StandbySet.of(others))
+                ? zones.restrict(next, state.quorumOf(others))
                 : state.standbysOf(zones.synchronousFor(next, there));
     }
 }

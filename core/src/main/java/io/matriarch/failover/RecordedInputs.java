@@ -9,6 +9,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.util.List;
@@ -60,7 +61,8 @@ public final class RecordedInputs {
                         state,
                         seen,
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
-                Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)));
+                Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
+                SyncPolicy.of(state.settings()).nodeCount());
     }
 
     private static InstanceState withoutSettings(InstanceState instance) {
@@ -90,7 +92,8 @@ public final class RecordedInputs {
                 Lifecycle.MANAGED,
                 inputs.zones()
                         .orElse(ZonePolicy.NONE)
-                        .declaredIn(ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes())),
+                        .declaredIn(new SyncPolicy(true, inputs.syncNodeCount())
+                                .declaredIn(ClusterSettings.defaults().withBounds(inputs.rto(), inputs.rpoBytes()))),
                 instances,
                 inputs.epoch(),
                 Optional.of(inputs.leader()),

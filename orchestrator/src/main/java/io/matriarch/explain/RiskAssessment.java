@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
+import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -11,6 +12,7 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +68,7 @@ public final class RiskAssessment {
         var primary = state.leader().orElseThrow().instance();
         findObstacles(ruling, primary);
         var successor = ruling.target().filter(_ -> !state.isOutdated());
-        var outage = successor.map(this::outage);
+        var outage = successor.map(next -> outage(next).plus(untilAlone(ruling, primary)));
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
         new ZoneRisk(state, forecast).finding(successor.isPresent()).ifPresent(findings::add);
         findings.addAll(BackupRisk.of(view, live.at()));
@@ -137,12 +139,12 @@ public final class RiskAssessment {
                                 : Risk.Finding.warning(
                                         "successor-behind",
                                         "%s would be chosen, but its %s".formatted(successor, condition.words()))));
-        ruling.standbys()
-                .filter(set -> set.count(streaming(primary)) < set.acknowledgements())
-                .ifPresent(_ -> findings.add(Risk.Finding.warning(
-                        "writes-would-wait",
-                        "%s would have too few synchronous standbys: commits would wait until %s or another standby is back"
-                                .formatted(successor, primary))));
+        if (lacksStandbys(ruling, primary) && SyncPolicy.of(state.settings()).strict()) {
+            findings.add(Risk.Finding.warning(
+                    "writes-would-wait",
+                    "%s would have too few synchronous standbys: commits would wait until %s or another standby is back"
+                            .formatted(successor, primary)));
+        }
         var slots = lostSlots(forecast.seen(), primary, successor);
         if (!slots.isEmpty()) {
             findings.add(Risk.Finding.warning("slots-not-ready", slotsSentence(slots, successor)));
@@ -171,6 +173,20 @@ public final class RiskAssessment {
                 .postgres()
                 .map(server -> server.userSlots().ready())
                 .orElse(List.of());
+    }
+
+    private boolean lacksStandbys(Ruling ruling, InstanceId primary) {
+        return ruling.standbys()
+                .filter(set -> set.count(streaming(primary)) < set.acknowledgements())
+                .isPresent();
+    }
+
+    /** With {@code pg_sync_strict: false}, how long a new primary waits for a standby before it goes on without one. */
+    private Duration untilAlone(Ruling ruling, InstanceId primary) {
+        return lacksStandbys(ruling, primary)
+                        && !SyncPolicy.of(state.settings()).strict()
+                ? Timings.of(state.settings()).silence().multipliedBy(2)
+                : Duration.ZERO;
     }
 
     private List<InstanceId> streaming(InstanceId primary) {

@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,8 @@ final class ZoneRisk {
                     "no automatic failover would follow the loss of zone %s: %s".formatted(zone, ruling.reason())));
         }
         return ruling.standbys()
-                .filter(set -> set.count(survivors) < set.acknowledgements())
+                .filter(set ->
+                        SyncPolicy.of(state.settings()).strict() && set.count(survivors) < set.acknowledgements())
                 .map(_ -> Risk.Finding.warning(
                         "zone-loss-blocks-writes",
                         "after the loss of zone %s, %s would be promoted, but its commits would wait for a synchronous standby"

@@ -19,6 +19,7 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
@@ -119,6 +120,20 @@ class RiskTest {
                 .hostVanishes(3);
 
         assertThat(codes(risk(scene))).containsExactly("writes-would-wait");
+    }
+
+    @Test
+    void withoutStrictnessTheLastStandbyGoesOnAloneAndAPrimaryThatIsAloneHasNoSuccessor() {
+        var scene = aQuorumCluster()
+                .recorded(StandbyRecord.settled(new Epoch(1), StandbySet.of(List.of(Scene.instance(2)))), 8)
+                .hostVanishes(3);
+        scene.happened(new ClusterReconfigured(
+                new SyncPolicy(false, Optional.empty()).declaredIn(scene.state().settings()), scene.now()));
+
+        assertThat(codes(risk(scene))).isEmpty();
+        assertThat(risk(scene).outageSeconds().orElseThrow()).isBetween(3.0, 4.0);
+        assertThat(codes(risk(scene.recorded(StandbyRecord.settled(new Epoch(1), StandbySet.NONE), 9))))
+                .containsExactly("no-quorum");
     }
 
     @Test

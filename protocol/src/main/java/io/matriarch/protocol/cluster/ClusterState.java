@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -322,9 +324,9 @@ public record ClusterState(
     private StandbySet standbysInAnyZone(InstanceId next) {
         var others = standbys.without(next);
         if (!others.isEmpty() || standbys.isEmpty()) {
-            return others;
+            return quorumOf(others.standbys());
         }
-        return StandbySet.of(instances.values().stream()
+        return quorumOf(instances.values().stream()
                 .filter(instance -> instance.spec().mayAcknowledge())
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(next))
@@ -333,15 +335,28 @@ public record ClusterState(
 
     /**
      * Of those that are there, who shall acknowledge writes: all, unless a write could then be with nobody but such as never lead, for no
-     * failover could keep it. Then those that may lead, if there are any.
+     * failover could keep it. Then those that may lead, if there are any. With {@code pg_sync_node_count}, those that {@link SyncPolicy} prefers.
      */
     public StandbySet standbysOf(Collection<InstanceId> there) {
+        var policy = SyncPolicy.of(settings);
+        if (policy.nodeCount().isPresent()) {
+            return quorumOf(policy.preferred(there.stream()
+                    .flatMap(id -> instance(id).stream())
+                    .map(InstanceState::spec)
+                    .toList()));
+        }
         var heirs = there.stream()
                 .filter(id ->
                         instance(id).filter(found -> found.spec().mayLead()).isPresent())
                 .toList();
         var all = StandbySet.of(there);
         return heirs.isEmpty() || all.acknowledgements() > there.size() - heirs.size() ? all : StandbySet.of(heirs);
+    }
+
+    /** The set of exactly these standbys, with the k that the settings ask for. */
+    public StandbySet quorumOf(Collection<InstanceId> members) {
+        var distinct = new TreeSet<>(members);
+        return new StandbySet(SyncPolicy.of(settings).acknowledgements(distinct.size()), distinct);
     }
 
     /** When anything that is under way last came a step further, by whosever clock that was; long ago when nothing is. */

@@ -74,6 +74,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.Schedule;
 import java.time.Instant;
 import java.util.Optional;
@@ -246,7 +247,31 @@ final class Evolution {
         var isBuilt = state.leader().isPresent() || state.change().isPresent();
         var upstream = isBuilt && (declared.isEmpty() || state.upstream().isEmpty()) ? state.upstream() : declared;
         var next = state.but().settings(e.settings()).upstream(upstream).build();
-        return next.isQuorum() ? next : next.but().standbys(StandbySet.NONE).build();
+        if (!next.isQuorum()) {
+            return next.but().standbys(StandbySet.NONE).build();
+        }
+        var becomesStrict = state.isQuorum()
+                && !SyncPolicy.of(state.settings()).strict()
+                && SyncPolicy.of(next.settings()).strict();
+        return becomesStrict && next.standbys().isEmpty()
+                ? next.leader().map(leader -> awaitingStandbys(next, leader)).orElse(next)
+                : next;
+    }
+
+    /** A primary that has gone on alone waits again, for the standbys that have ever streamed. */
+    private static ClusterState awaitingStandbys(ClusterState state, Leadership leader) {
+        var primary = state.change().orElse(null) instanceof LeadershipChange.Failover failover
+                ? failover.to()
+                : leader.instance();
+        var others = state.instances().values().stream()
+                .filter(instance -> instance.membership() != Membership.EXPECTED
+                        && instance.spec().mayAcknowledge())
+                .map(InstanceState::id)
+                .filter(id -> !id.equals(primary))
+                .toList();
+        return state.but()
+                .standbys(Zones.of(state).restrict(primary, state.quorumOf(others)))
+                .build();
     }
 
     private static ClusterState onPromotionStarted(ClusterState state, PromotionStarted e) {

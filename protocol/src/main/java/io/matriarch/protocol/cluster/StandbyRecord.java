@@ -88,7 +88,7 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
                 "; ",
                 inForce().stream()
                         .map(set -> set.isEmpty()
-                                ? "no standby has been synchronous yet, so none is known to have every commit"
+                                ? "the primary has run without a synchronous standby and none has caught up since, so none is known to have every commit"
                                 : "of %d synchronous standbys (%s), %d must acknowledge each commit, so n-k+1 = %d must detach; %d can"
                                         .formatted(
                                                 set.standbys().size(),

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  */
 public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
 
-    /** Nobody has to acknowledge anything: before the first standby streams. Nobody can take over from it, either. */
+    /** Nobody has to acknowledge anything: before the first standby streams, or with {@code pg_sync_strict: false}. Nobody can take over from it, either. */
     public static final StandbySet NONE = new StandbySet(0, new TreeSet<>());
 
     public StandbySet {

@@ -74,7 +74,8 @@ public final class Zones {
 
     /** The set with which {@code to} begins after a switchover. */
     public StandbySet afterSwitchover(InstanceId from, InstanceId to) {
-        return restrict(to, state.standbys().afterSwitchover(from, to));
+        return restrict(
+                to, state.quorumOf(state.standbys().afterSwitchover(from, to).standbys()));
     }
 
     /** A primary that has a set of other zones keeps it; any other waits for all that could become synchronous. */

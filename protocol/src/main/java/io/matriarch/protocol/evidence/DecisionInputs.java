@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param change the detaching of synchronous standbys that was in progress
  * @param request set where an operator asked for the change
  * @param zones absent where zones have no effect
+ * @param syncNodeCount {@code pg_sync_node_count}, where it is declared
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DecisionInputs(
@@ -40,10 +41,45 @@ public record DecisionInputs(
         Optional<LeadershipChange> change,
         Optional<Request> request,
         Observed observed,
-        Optional<ZonePolicy> zones) {
+        Optional<ZonePolicy> zones,
+        Optional<Integer> syncNodeCount) {
 
     public DecisionInputs {
         instances = List.copyOf(instances);
+    }
+
+    /** Without a node count. */
+    public DecisionInputs(
+            Duration rto,
+            long rpoBytes,
+            Epoch epoch,
+            Leadership leader,
+            List<InstanceState> instances,
+            StandbySet standbys,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<UpstreamSpec> upstream,
+            Optional<Suspicion> suspicion,
+            Optional<LeadershipChange> change,
+            Optional<Request> request,
+            Observed observed,
+            Optional<ZonePolicy> zones) {
+        this(
+                rto,
+                rpoBytes,
+                epoch,
+                leader,
+                instances,
+                standbys,
+                paused,
+                system,
+                upstream,
+                suspicion,
+                change,
+                request,
+                observed,
+                zones,
+                Optional.empty());
     }
 
     /** Without a zone policy. */

@@ -71,7 +71,7 @@ public record InstanceSpec(
 
     /** Whether writes may ever wait for it: not for one that is tagged so, nor for a delayed one, which may take that long to come to its next leader. */
     public boolean mayAcknowledge() {
-        return delay().isEmpty() && !patroni().nosync();
+        return delay().isEmpty() && !patroni().nosync() && patroni().syncPriority() > 0;
     }
 
     /** Of those that have the same WAL the one with the highest takes over. */

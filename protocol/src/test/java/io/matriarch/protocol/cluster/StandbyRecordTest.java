@@ -73,7 +73,7 @@ class StandbyRecordTest {
         var record = StandbyRecord.settled(FIRST, StandbySet.NONE).towards(TWO_AND_THREE, LEADER);
 
         assertThat(record.isRevokedBy(ids(2, 3))).isFalse();
-        assertThat(record.arithmetic(ids(2, 3))).contains("no standby has been synchronous yet");
+        assertThat(record.arithmetic(ids(2, 3))).contains("has run without a synchronous standby");
     }
 
     @Test

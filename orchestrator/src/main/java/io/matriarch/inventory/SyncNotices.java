@@ -1,0 +1,63 @@
+package io.matriarch.inventory;
+
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.CrossZoneSync;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PatroniTags;
+import io.matriarch.protocol.spec.ZonePolicy;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Says where a setting of synchronous replication does not have the effect that it asks for. */
+final class SyncNotices {
+
+    private SyncNotices() {}
+
+    /** @param primary where the cluster's settings were read */
+    static void add(Findings findings, HostVariables primary, ClusterSettings settings, List<InstanceSpec> instances) {
+        BiConsumer<String, String> notice =
+                (key, what) -> findings.adjusted(primary.get(key).orElseGet(primary::where), key + " " + what);
+        var policy = SyncPolicy.of(settings);
+        var quorum = settings.rpoBytes() == 0;
+        if ((!quorum || policy.nodeCount().isEmpty())
+                && instances.stream()
+                        .anyMatch(instance -> instance.patroni().syncPriority() > PatroniTags.USUAL_PRIORITY)) {
+            notice.accept("sync_priority", "above 1 has no effect without pg_rpo: 0 and pg_sync_node_count");
+        }
+        if (!quorum) {
+            Stream.of(NamedSetting.SYNC_STRICT, NamedSetting.SYNC_NODE_COUNT)
+                    .filter(setting -> primary.get(setting.key())
+                            .filter(value -> !TypedReader.isNull(value))
+                            .isPresent())
+                    .forEach(setting -> notice.accept(setting.key(), "has no effect without quorum mode (pg_rpo: 0)"));
+            return;
+        }
+        if (policy.strict() && !settings.value(NamedSetting.SYNC_STRICT).orElse(true)) {
+            notice.accept(NamedSetting.SYNC_STRICT.key(), "has no effect with pg_cross_zone_sync: require; use prefer");
+        }
+        var standbys = instances.stream()
+                .filter(InstanceSpec::mayLead)
+                .mapToLong(leader -> instances.stream()
+                        .filter(standby -> maySynchronize(settings, leader, standby))
+                        .count())
+                .min()
+                .orElse(0);
+        policy.nodeCount()
+                .filter(count -> count > standbys)
+                .ifPresent(count -> notice.accept(
+                        NamedSetting.SYNC_NODE_COUNT.key(),
+                        "is %d, but a primary may have only %d synchronous standbys; its commits then wait for those"
+                                .formatted(count, standbys)));
+    }
+
+    private static boolean maySynchronize(ClusterSettings settings, InstanceSpec primary, InstanceSpec standby) {
+        return !standby.equals(primary)
+                && standby.mayAcknowledge()
+                && standby.patroni().replicatefrom().orElse(primary.id()).equals(primary.id())
+                && (ZonePolicy.of(settings).sync() == CrossZoneSync.OFF
+                        || !standby.zone().equals(primary.zone()));
+    }
+}
