@@ -3,17 +3,20 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.ClusterView.Row;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
+import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.util.ArrayList;
@@ -101,6 +104,7 @@ final class InstanceRows {
                 node.report().map(AgentReport::accepted).orElse(Epoch.NONE),
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
+                                        leads ? withoutStandby(state, seen) : "",
                                         instance.integrityOrNone()
                                                 .pageDamage()
                                                 .map(found -> "damaged pages: " + found.what())
@@ -115,6 +119,20 @@ final class InstanceRows {
                         .toList(),
                 Versions.running(node),
                 Versions.installed(node));
+    }
+
+    /** By the record in etcd, because that is what a failover goes by. */
+    private static String withoutStandby(ClusterState state, Observations seen) {
+        if (!state.isQuorum() || SyncPolicy.of(state.settings()).strict()) {
+            return "";
+        }
+        return seen.key()
+                .standbys()
+                .map(StoredStandbys::record)
+                .filter(record -> record.inForce().contains(StandbySet.NONE))
+                .map(record -> (record.current().isEmpty() ? "commits have one copy: " : "")
+                        + "no automatic failover until a synchronous standby has caught up")
+                .orElse("");
     }
 
     private static boolean isToBeFirstLeader(ClusterState state, InstanceState instance) {

@@ -168,7 +168,7 @@ final class OfflineUpgrade {
                 .inNextEpoch(seen)
                 .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                 .at(now, "starting %s on PostgreSQL %s".formatted(primary, plan.to()));
-        return withStandbys(start, StandbySet.of(acknowledgers));
+        return withStandbys(start, state.quorumOf(acknowledgers));
     }
 
     private boolean hasMatchingCandidate() {

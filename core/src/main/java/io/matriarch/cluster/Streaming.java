@@ -95,7 +95,7 @@ public final class Streaming {
                 && server.get().upstream().get().streaming();
     }
 
-    private static boolean isListed(ClusterState state, NodeView leader, InstanceId instance) {
+    static boolean isListed(ClusterState state, NodeView leader, InstanceId instance) {
         var server = leader.postgres();
         if (!leader.isAttached() || server.isEmpty()) {
             return false;

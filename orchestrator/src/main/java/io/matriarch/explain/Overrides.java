@@ -159,7 +159,8 @@ public record Overrides(
                 inputs.change(),
                 inputs.request(),
                 inputs.observed(),
-                Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))));
+                Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))),
+                inputs.syncNodeCount());
     }
 
     private InstanceState tagged(InstanceState instance) {
