@@ -21,6 +21,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -245,6 +246,10 @@ public final class HandoverProgress {
                         .isEmpty())
                 .map(InstanceState::id)
                 .toList();
+        // Any of them may have acknowledged Patroni's last commit, so sync_priority narrows the set only later.
+        var set = SyncPolicy.of(state.settings()).nodeCount().isPresent()
+                ? state.quorumOf(synchronous)
+                : state.standbysOf(synchronous);
         return new ClusterAdopted(
                 found.primary(),
                 epoch,
@@ -252,7 +257,7 @@ public final class HandoverProgress {
                 found.system(),
                 found.timeline(),
                 Optional.empty(),
-                state.isQuorum() ? state.standbysOf(synchronous) : StandbySet.NONE,
+                state.isQuorum() ? set : StandbySet.NONE,
                 others.stream().map(InstanceState::id).toList(),
                 Optional.empty(),
                 true,

@@ -19,6 +19,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,24 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
         if (isPrimaryStopped()) {
             return resuming("PostgreSQL has stopped on " + primary());
         }
-        return isPrimaryLost() ? whenPrimaryIsLost() : List.of();
+        return isPrimaryLost() ? whenPrimaryIsLost() : whenStandbysAreLost();
+    }
+
+    /** The synchronous set follows the standbys only once the failover policy runs, and until then commits would wait. */
+    private List<ClusterEvent> whenStandbysAreLost() {
+        var state = context.state();
+        var blocksCommits = handover.step() == HandoverStep.MANAGE_PRIMARY
+                && !SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
+                && state.standbys().count(context.members(id -> !isLost(id)))
+                        < state.standbys().acknowledgements();
+        return blocksCommits
+                ? List.of(
+                        progressed(
+                                HandoverStep.DROP_SLOTS,
+                                Optional.empty(),
+                                "commits wait for an unreachable standby, so automatic failover begins now"),
+                        new ClusterResumed(context.now()))
+                : List.of();
     }
 
     private Optional<String> whyNotReleased() {

@@ -124,6 +124,7 @@ final class ClusterReader {
             variables.put(id, new VariableNodes(member.host().variables()));
         }
         new ZoneReader(reader).check(primary.get().host(), shared, instances);
+        SyncNotices.add(reader.findings(), primary.get().host(), shared, instances);
         var declared = settings.read(primary.get().host());
         reader.findings()
                 .budget()
