@@ -2,6 +2,7 @@ package io.matriarch.simulator.fault;
 
 import io.matriarch.protocol.Require;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param whileBuilding whether the faults begin with the trial; otherwise they do when the cluster is whole
  * @param faults by time
  * @param zones of its hosts
+ * @param sync its settings of synchronous replication
  */
 public record FaultPlan(
         int nodes,
@@ -22,7 +24,8 @@ public record FaultPlan(
         boolean standbyCluster,
         boolean whileBuilding,
         List<PlannedFault> faults,
-        ZoneLayout zones) {
+        ZoneLayout zones,
+        SyncLayout sync) {
 
     public static final int LEAST_NODES = 2;
     public static final int MOST_NODES = 9;
@@ -46,6 +49,17 @@ public record FaultPlan(
                     fault.fault().word());
         }
         faults = faults.stream().sorted(Comparator.comparing(PlannedFault::at)).toList();
+    }
+
+    /** With the default settings of synchronous replication. */
+    public FaultPlan(
+            int nodes,
+            int offline,
+            boolean standbyCluster,
+            boolean whileBuilding,
+            List<PlannedFault> faults,
+            ZoneLayout zones) {
+        this(nodes, offline, standbyCluster, whileBuilding, faults, zones, SyncLayout.DEFAULT);
     }
 
     /** For hosts without zones. */
@@ -72,12 +86,12 @@ public record FaultPlan(
 
     /** The plan with other faults. */
     public FaultPlan with(List<PlannedFault> others) {
-        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, others, zones);
+        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, others, zones, sync);
     }
 
     /** The plan for a cluster of another size, all of whose instances may lead. */
     public FaultPlan on(int otherNodes) {
-        return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones);
+        return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones, sync);
     }
 
     /** What the operator is to ask for, in the plan's order. With any, this is a trial of operations. */

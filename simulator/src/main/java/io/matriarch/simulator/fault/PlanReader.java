@@ -1,8 +1,10 @@
 package io.matriarch.simulator.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.text.NearMiss;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +29,9 @@ final class PlanReader {
             "offline",
             "zones",
             "cross_zone_sync",
+            "sync_strict",
+            "sync_node_count",
+            "sync_preferred",
             "standby_cluster",
             "while_building",
             "faults");
@@ -76,7 +81,8 @@ final class PlanReader {
                         standbyCluster,
                         flag("while_building", root.path("while_building")),
                         faults,
-                        zones(root)),
+                        zones(root),
+                        sync(root)),
                 workload(settings));
         return errors.isEmpty() ? Optional.of(stored) : Optional.empty();
     }
@@ -125,6 +131,23 @@ final class PlanReader {
                 "expected the number of offline instances, from 0 to %d; two instances must remain eligible for promotion"
                         .formatted(most));
         return 0;
+    }
+
+    private SyncLayout sync(JsonNode root) {
+        var strict = !root.has("sync_strict") || flag("sync_strict", root.path("sync_strict"));
+        return new SyncLayout(
+                new SyncPolicy(strict, instances(root, "sync_node_count")),
+                instances(root, "sync_preferred").orElse(0));
+    }
+
+    private Optional<Integer> instances(JsonNode root, String field) {
+        var node = root.path(field);
+        if (node.isMissingNode()) {
+            return Optional.empty();
+        }
+        return node.isInt() && node.intValue() >= 1 && node.intValue() <= FaultPlan.MOST_NODES
+                ? Optional.of(node.intValue())
+                : refuse(field, node, "expected a number of instances, from 1 to " + FaultPlan.MOST_NODES);
     }
 
     private ZoneLayout zones(JsonNode root) {

@@ -33,6 +33,14 @@ final class PlanWriter {
         if (zones.count() > 0) {
             into.put("zones", zones.count()).put("cross_zone_sync", zones.sync().word());
         }
+        var sync = stored.plan().sync();
+        if (!sync.policy().strict()) {
+            into.put("sync_strict", false);
+        }
+        sync.policy().nodeCount().ifPresent(count -> into.put("sync_node_count", count));
+        if (sync.preferred() > 0) {
+            into.put("sync_preferred", sync.preferred());
+        }
         if (stored.plan().standbyCluster()) {
             into.put("standby_cluster", true);
         }

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import io.matriarch.protocol.Require;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.time.Chance;
 import io.matriarch.text.NearMiss;
 import java.time.Duration;
@@ -36,7 +37,9 @@ public record Profile(
         /** What its settings say. */
         AS_SET,
         /** They wait for standbys: {@code pg_rpo} is 0, whatever the settings say. */
-        QUORUM
+        QUORUM,
+        /** As {@link #QUORUM}, from two instances on, and each seed draws {@code pg_sync_strict}, {@code pg_sync_node_count} and {@code sync_priority}. */
+        DRAWN_QUORUM
     }
 
     /** How many faults a plan has. */
@@ -201,7 +204,8 @@ public record Profile(
      */
     public FaultPlan draw(long seed, int leastNodes, int mostNodes, Duration room) {
         var chance = new Chance(seed);
-        var nodes = chance.of("plan nodes").nextInt(leastNodes, mostNodes + 1);
+        var drawsSync = durability == Durability.DRAWN_QUORUM;
+        var nodes = chance.of("plan nodes").nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
         var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
@@ -227,7 +231,8 @@ public record Profile(
                     case UNATTENDED_ZONE_LOSS ->
                         UnattendedPlans.throughout(ZonePlans.loss(single(chance, room), chance), chance, room);
                 },
-                style.hasZones() ? ZonePlans.LAYOUT : ZoneLayout.NONE);
+                style.hasZones() ? ZonePlans.LAYOUT : ZoneLayout.NONE,
+                drawsSync ? SyncLayout.draw(chance.of("plan sync"), nodes) : SyncLayout.DEFAULT);
     }
 
     private PlannedFault single(Chance chance, Duration room) {
@@ -421,6 +426,7 @@ public record Profile(
                 all,
                 inQuorumMode(
                         "zone-cascade", "two to six faults in a cluster of three zones", Style.ZONED_CASCADE, every));
+        addSync(all);
         for (var area : FaultArea.values()) {
             var name = area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {
@@ -445,6 +451,28 @@ public record Profile(
                             OF_STANDBY_CLUSTERS.contains(kind)));
         }
         return all;
+    }
+
+    private static void addSync(Map<String, Profile> all) {
+        for (var name : List.of(
+                "single-fault",
+                "cascade",
+                "moments",
+                "swarm",
+                "no-orchestrator",
+                "no-orchestrator-cascade",
+                "operations")) {
+            var like = Objects.requireNonNull(all.get(name));
+            add(
+                    all,
+                    new Profile(
+                            "sync-" + name,
+                            like.sentence() + ", with random pg_sync_strict and pg_sync_node_count",
+                            like.style(),
+                            like.kinds(),
+                            Durability.DRAWN_QUORUM,
+                            false));
+        }
     }
 
     private static void addUnattended(Map<String, Profile> all, List<FaultKind> kinds) {

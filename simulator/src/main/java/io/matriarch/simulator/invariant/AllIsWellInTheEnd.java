@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>no standby keeps the data that its copy has replaced;
  *   <li>everyone has a replication slot for every other member and for nobody else, so that whoever leads next keeps WAL for all; and none
  *       keeps WAL for somebody who does not stream from it, for that would fill the disk;
- *   <li>in quorum mode half of all others, rounded up, acknowledge each write, and nobody by a former rule.
+ *   <li>in quorum mode {@code pg_sync_node_count} or half of all others, rounded up, acknowledge each write, and nobody by a former rule.
  * </ul>
  */
 final class AllIsWellInTheEnd implements Checker {
@@ -220,18 +220,24 @@ final class AllIsWellInTheEnd implements Checker {
     }
 
     private void ofTheCount(ClusterState state, Leadership leader, List<String> complaints) {
-        var others = state.instances().values().stream()
+        var count = Declared.nodeCount(state.settings());
+        var eligible = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
                 .filter(instance -> Declared.toAcknowledge(instance.spec()))
                 .filter(instance -> !DeclaredZones.isTooNear(state, leader.instance(), instance.id()))
-                .filter(instance -> state.instances().size() > 3 || Declared.toLead(instance.spec()))
+                .filter(instance ->
+                        count.isPresent() || state.instances().size() > 3 || Declared.toLead(instance.spec()))
                 .map(InstanceState::id)
+                .toList();
+        var others = eligible.stream()
+                .filter(id -> !Declared.isOutranked(state, id, eligible))
                 .toList();
         if (record == null
                 || !record.epoch().equals(leader.epoch())
                 || !record.former().isEmpty()
                 || !List.copyOf(record.current().standbys()).equals(others)
-                || record.current().acknowledgements() != (others.size() + 1) / 2) {
+                || record.current().acknowledgements()
+                        != Math.min(others.size(), count.orElse((others.size() + 1) / 2))) {
             complaints.add("unexpected synchronous standby set of %s: %s".formatted(leader, record));
         }
     }

@@ -101,7 +101,8 @@ public final class Checkers implements History.Listener {
     private static boolean judgesAvailability(Checker checker) {
         return checker instanceof OutageWithinRto
                 || checker instanceof ConvergesAfterHealing
-                || checker instanceof WhoCanLeadLeads;
+                || checker instanceof WhoCanLeadLeads
+                || checker instanceof CommitsGoOnWithoutStandbys;
     }
 
     /** Those that have to know what nobody outside sees. */
@@ -129,6 +130,7 @@ public final class Checkers implements History.Listener {
                 new FailoversAreGivenUp(scene, verdicts, bounds.rto()),
                 new SwitchoversAreGivenUp(scene, verdicts, bounds.rto()),
                 new WhoCanLeadLeads(scene, verdicts, bounds.rto()),
+                new CommitsGoOnWithoutStandbys(scene, verdicts, bounds.rto()),
                 new StandbyClustersFollow(scene, verdicts, bounds.rto()),
                 new AllIsWellInTheEnd(scene, verdicts),
                 new WalIsKept(scene, verdicts),

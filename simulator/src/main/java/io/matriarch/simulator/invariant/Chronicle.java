@@ -40,6 +40,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -76,16 +78,23 @@ final class Chronicle {
     private boolean suspected;
     private final List<InstanceId> triedInVain = new ArrayList<>();
     private StandbySet counted = StandbySet.NONE;
+    private ClusterSettings settings = ClusterSettings.defaults();
     private final SortedMap<InstanceId, Membership> members = new TreeMap<>();
 
     void on(ClusterEvent event) {
         switch (event) {
             case ClusterRegistered e -> {
                 forget();
+                settings = e.settings();
                 quorum = e.settings().rpoBytes() == 0;
                 crossZoneSync = DeclaredZones.sync(e.settings());
             }
             case ClusterReconfigured e -> {
+                var wasAlone = quorum && Declared.toGoOnAlone(settings) && counted.isEmpty();
+                settings = e.settings();
+                if (wasAlone && !Declared.toGoOnAlone(settings)) {
+                    counted = allStandbys();
+                }
                 crossZoneSync = DeclaredZones.sync(e.settings());
                 quorum = e.settings().rpoBytes() == 0;
                 counted = quorum ? counted : StandbySet.NONE;
@@ -241,7 +250,20 @@ final class Chronicle {
         if (!crossZoneSync.equals("off")) {
             others.removeIf(id -> zoneOf(id).equals(zoneOf(next)));
         }
-        return new StandbySet((others.size() + 1) / 2, others);
+        return quorumOf(others);
+    }
+
+    private StandbySet allStandbys() {
+        var others = new TreeSet<>(declared.keySet());
+        leader.ifPresent(others::remove);
+        others.removeIf(id -> members.get(id) == Membership.EXPECTED
+                || !Declared.toAcknowledge(Objects.requireNonNull(declared.get(id))));
+        return quorumOf(others);
+    }
+
+    private StandbySet quorumOf(SortedSet<InstanceId> standbys) {
+        return new StandbySet(
+                Math.min(standbys.size(), Declared.nodeCount(settings).orElse((standbys.size() + 1) / 2)), standbys);
     }
 
     private Optional<String> zoneOf(InstanceId id) {

@@ -1,11 +1,16 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PatroniTags;
+import java.util.Collection;
 import java.util.Optional;
 
 /** What an instance is declared for, by the words of its declaration and not by what the product makes of them. */
@@ -46,5 +51,35 @@ final class Declared {
 
     private static Optional<PatroniTags> tags(InstanceSpec spec) {
         return spec.tags().flatMap(InstanceTags::patroni);
+    }
+
+    /** Whether the primary may commit with no standby left. */
+    static boolean toGoOnAlone(ClusterSettings settings) {
+        return settings.declared(NamedSetting.SYNC_STRICT).equals(Optional.of("false"));
+    }
+
+    static Optional<Integer> nodeCount(ClusterSettings settings) {
+        return settings.declared(NamedSetting.SYNC_NODE_COUNT).map(Integer::parseInt);
+    }
+
+    /** Whether {@code pg_sync_node_count} of {@code others} are to be synchronous rather than {@code standby}. */
+    static boolean isOutranked(ClusterState state, InstanceId standby, Collection<InstanceId> others) {
+        return nodeCount(state.settings())
+                .filter(count -> others.stream()
+                                .filter(other -> syncRank(state, other) > syncRank(state, standby))
+                                .count()
+                        >= count)
+                .isPresent();
+    }
+
+    private static int syncRank(ClusterState state, InstanceId id) {
+        var spec = state.instance(id).orElseThrow().spec();
+        return toLead(spec)
+                ? tags(spec)
+                        .flatMap(PatroniTags::others)
+                        .map(all -> all.get("sync_priority"))
+                        .map(Integer::parseInt)
+                        .orElse(USUAL_PRIORITY)
+                : 0;
     }
 }

@@ -23,6 +23,7 @@ import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -219,8 +220,17 @@ final class EventsSayWhatIsSo implements Checker {
     private Optional<String> ofStandbys(StandbySetChosen chosen) {
         var before = scene.journal().map(ClusterState::standbys).orElseThrow().standbys();
         var after = chosen.standbys().standbys();
-        var told = Arrays.stream(chosen.reason().split(", "))
+        var state = scene.journal().orElseThrow();
+        if (before.equals(after)
+                && !state.standbys().equals(chosen.standbys())
+                && chosen.reason().equals("pg_sync_node_count has changed")) {
+            return Optional.empty();
+        }
+        var changes =
+                after.isEmpty() ? chosen.reason().replaceFirst("; pg_sync_strict is false; .*", "") : chosen.reason();
+        var told = Arrays.stream(changes.split(", "))
                 .map(this::withoutZones)
+                .map(reason -> withoutTags(state, reason, after))
                 .collect(Collectors.toSet());
         var come = after.stream().filter(id -> !before.contains(id)).map(id -> id + " is streaming");
         var gone = before.stream().filter(id -> !after.contains(id)).map(id -> id + " stopped streaming");
@@ -230,6 +240,18 @@ final class EventsSayWhatIsSo implements Checker {
                 : Optional.of(
                         "the synchronous standbys changed from %s to %s, which does not match the recorded reason: %s"
                                 .formatted(before, after, chosen.reason()));
+    }
+
+    /** A reason that follows from tags as the usual one for the same change, provided that the declaration bears it out. */
+    private static String withoutTags(ClusterState state, String reason, Collection<InstanceId> chosen) {
+        return state.instances().values().stream()
+                .filter(gone -> (reason.equals(gone.id() + " ranks below the others")
+                                && (!Declared.toLead(gone.spec()) || Declared.isOutranked(state, gone.id(), chosen)))
+                        || (reason.equals(gone.id() + " may no longer be synchronous")
+                                && !Declared.toAcknowledge(gone.spec())))
+                .findFirst()
+                .map(gone -> gone.id() + " stopped streaming")
+                .orElse(reason);
     }
 
     /** A reason that names zones as the usual one for the same change, provided that the declaration bears it out. */

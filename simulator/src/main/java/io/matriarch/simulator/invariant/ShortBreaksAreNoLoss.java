@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /**
  * A standby that does not stream for a moment is not lost: in quorum mode it would not be counted just when it is needed. So none is called
  * lost, and none is counted no more, that has said a moment before that it streams from the leader, which has confirmed it; and nobody at all
- * before there was time to come to a new leader. When all are gone, writes go on waiting for them. Nor has one joined that the leader has not confirmed: who only says so himself may lack anything.
+ * before there was time to come to a new leader. When all are gone, writes go on waiting for them, unless {@code pg_sync_strict} is false. Nor has one joined that the leader has not confirmed: who only says so himself may lack anything.
  */
 final class ShortBreaksAreNoLoss implements Checker {
 
@@ -60,14 +60,17 @@ final class ShortBreaksAreNoLoss implements Checker {
         } else if (event instanceof InstanceJoined joined) {
             state.get().leader().ifPresent(leader -> judge(atNanos, writer, state.get(), leader, joined.instance()));
         } else if (event instanceof StandbySetChosen chosen && !scene.isOffline()) {
-            if (chosen.standbys().isEmpty()) {
+            if (chosen.standbys().isEmpty() && !Declared.toGoOnAlone(state.get().settings())) {
                 verdicts.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         atNanos,
                         "the journal records an empty synchronous standby set although pg_rpo is 0");
             }
             for (var gone : missing(state.get().standbys(), chosen.standbys())) {
-                if (mayBeCounted(state.get(), gone) && !yieldsToAnotherZone(state.get(), gone, chosen.standbys())) {
+                if (mayBeCounted(state.get(), gone)
+                        && !Declared.isOutranked(
+                                state.get(), gone, chosen.standbys().standbys())
+                        && !yieldsToAnotherZone(state.get(), gone, chosen.standbys())) {
                     judge(atNanos, writer, state.get(), gone, "is removed from the synchronous standby set");
                 }
             }

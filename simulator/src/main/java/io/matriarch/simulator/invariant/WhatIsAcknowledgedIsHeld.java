@@ -5,7 +5,11 @@ import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverProgressed;
+import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -23,6 +27,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -44,6 +49,9 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
 
     private final Set<InstanceId> writable = new HashSet<>();
 
+    /** The epochs for which the journal has had the empty set, with {@code pg_sync_strict: false}. */
+    private final Set<Epoch> alone = new HashSet<>();
+
     private @Nullable StandbyRecord record;
     private @Nullable WriteAcknowledged last;
 
@@ -64,6 +72,9 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
 
     @Override
     public void on(long atNanos, Happening happening) {
+        if (happening instanceof EventPersisted persisted) {
+            noteAlone(persisted.event());
+        }
         switch (happening) {
             case WriteAcknowledged write -> {
                 if (isLater(write) && !isFromAnAsyncPast(write.by())) {
@@ -90,6 +101,16 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             }
             case EventPersisted(var _, var _, var _, FailoverStarted started) ->
                 forced = isForced(started) ? started.to() : null;
+            // A release deletes the record, and with these settings Patroni lowers k by itself.
+            case EventPersisted(var _, var _, var _, HandoverProgressed step)
+            when step.step() == HandoverStep.RESUME_PATRONI
+                    && scene.journal()
+                            .filter(state -> Declared.toGoOnAlone(state.settings())
+                                    || Declared.nodeCount(state.settings()).isPresent())
+                            .isPresent() -> {
+                record = null;
+                told.clear();
+            }
             // NoLossWithoutConsent judges what becomes of the writes before.
             case EventPersisted _ when scene.beginsAnotherHistory(happening) -> last = null;
             case CeasedToBeWritable(var instance, var _) -> writable.remove(instance);
@@ -104,6 +125,20 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         return record == null
                 || record.epoch().isBefore(scene.keyEpoch())
                 || record.inForce().contains(StandbySet.NONE);
+    }
+
+    private void noteAlone(ClusterEvent event) {
+        if (scene.journal()
+                .filter(state -> Declared.toGoOnAlone(state.settings()))
+                .isEmpty()) {
+            return;
+        }
+        if (event instanceof StandbySetChosen chosen && chosen.standbys().isEmpty()) {
+            alone.add(chosen.epoch());
+        } else if (event instanceof FailoverStarted started
+                && started.standbys().equals(Optional.of(StandbySet.NONE))) {
+            alone.add(started.epoch());
+        }
     }
 
     private static boolean isForced(FailoverStarted started) {
@@ -168,7 +203,8 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
                 && before != null
                 && next.current().isEmpty()
                 && !before.current().isEmpty()
-                && !scene.isForced(next.epoch())) {
+                && !scene.isForced(next.epoch())
+                && !alone.contains(next.epoch())) {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,

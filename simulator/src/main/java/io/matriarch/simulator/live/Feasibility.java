@@ -4,6 +4,7 @@ import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import java.util.Optional;
 
 /** Which faults cannot be done to real processes, and why. */
@@ -12,6 +13,8 @@ public final class Feasibility {
     private static final String NOBODY_OUTSIDE = "a live run has no external upstream for a standby cluster";
 
     private static final String NO_ZONES = "the hosts of a live run have no zones";
+
+    private static final String DEFAULT_SYNC = "a live run has the default pg_sync_strict and pg_sync_node_count";
 
     private Feasibility() {}
 
@@ -27,6 +30,9 @@ public final class Feasibility {
     public static Optional<String> obstacle(FaultPlan plan) {
         if (plan.zones().count() > 0) {
             return Optional.of(NO_ZONES);
+        }
+        if (!plan.sync().equals(SyncLayout.DEFAULT)) {
+            return Optional.of(DEFAULT_SYNC);
         }
         return plan.standbyCluster() ? Optional.of(NOBODY_OUTSIDE) : Optional.empty();
     }
@@ -109,6 +115,10 @@ public final class Feasibility {
         if (profile.standbyClusters() || profile.style().hasZones()) {
             throw new IllegalArgumentException("%s is not supported with --live: %s"
                     .formatted(profile.name(), profile.standbyClusters() ? NOBODY_OUTSIDE : NO_ZONES));
+        }
+        if (profile.durability() == Profile.Durability.DRAWN_QUORUM) {
+            throw new IllegalArgumentException(
+                    "%s is not supported with --live: %s".formatted(profile.name(), DEFAULT_SYNC));
         }
         if (kinds.isEmpty() && !profile.kinds().isEmpty()) {
             throw new IllegalArgumentException("%s is not supported with --live: %s"

@@ -224,6 +224,18 @@ final class QuorumMutants {
                         Invariant.LOSS_WITHIN_RPO,
                         callYields("cluster.StandbyChoice#event", "protocol.cluster.StandbySet#isEmpty", FALSE)),
                 mutant(
+                        "always-strict",
+                        "commits wait for a lost standby although pg_sync_strict is false",
+                        kept("all-standbys-lost-unattended"),
+                        Invariant.OUTAGE_WITHIN_RTO,
+                        alwaysReturn("cluster.StandbyChoice#goesOnAlone", FALSE)),
+                mutant(
+                        "empty-set-is-detached",
+                        "a standby is promoted although the primary has committed without it",
+                        kept("primary-lost-while-alone"),
+                        Invariant.THE_BEST_IS_PROMOTED,
+                        alwaysReturn("protocol.cluster.StandbySet#isRevokedBy", TRUE)),
+                mutant(
                         "one-byte-may-be-lost",
                         "pg_rpo 0 is treated as 1, so replication is asynchronous",
                         drawn("host-crashed"),

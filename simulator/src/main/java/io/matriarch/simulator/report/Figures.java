@@ -57,7 +57,9 @@ final class Figures {
         var target = "at most %s with the default pg_rto, unless the primary looks slow".formatted(Words.millis(most));
         if (!Profile.named(facts.profile()).isPromised()) {
             figures.add(new Figure(name, target, "this profile has concurrent faults", Status.NOT_MEASURED));
-        } else if (!settings.rto().equals(ClusterSettings.DEFAULT_RTO) || facts.ownSettings()) {
+        } else if (!settings.rto().equals(ClusterSettings.DEFAULT_RTO)
+                || facts.ownSettings()
+                || Profile.named(facts.profile()).durability() == Profile.Durability.DRAWN_QUORUM) {
             figures.add(new Figure(name, target, "custom settings are in use", Status.NOT_MEASURED));
         } else {
             bound(

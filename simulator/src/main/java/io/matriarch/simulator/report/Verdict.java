@@ -28,7 +28,7 @@ final class Verdict {
         sentences.addAll(promises(tally));
         if (settings.pgRpoBytes() == 0 && settings.leastNodes() == 2) {
             sentences.add(
-                    "With pg_rpo 0 and two instances, writes block while either instance is down; meeting pg_rto requires three instances.");
+                    "With pg_rpo 0 and two instances, writes block while either instance is down; meeting pg_rto requires three instances, or pg_sync_strict: false.");
         }
         return String.join(" ", sentences);
     }

@@ -58,7 +58,7 @@ final class Members {
                         seq == preferred ? tagged(PREFERRED) : copied ? tagged(COPIED) : Optional.empty()));
             }
         }
-        return members.stream().map(plan.zones()::place).toList();
+        return members.stream().map(plan.sync()::tag).map(plan.zones()::place).toList();
     }
 
     private static PatroniTags tags(

@@ -7,6 +7,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
+import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
@@ -100,6 +101,7 @@ public final class Trial implements TrialRunner {
                     && !plan.whileBuilding()
                     && plan.commands().isEmpty()
                     && plan.zones().count() == 0
+                    && plan.sync().equals(SyncLayout.DEFAULT)
                     && plan.nodes() - plan.offline() > FaultPlan.LEAST_NODES;
             var disks = new WorldDisks(this::node);
             checkers = plan.agentsDecide()

@@ -100,7 +100,7 @@ public record TrialSettings(
         var loaded = profile.style() == Profile.Style.STALLS ? withWorkload(workload.busy()) : this;
         return switch (profile.durability()) {
             case AS_SET -> loaded;
-            case QUORUM -> loaded.withBounds(bounds.rto(), 0);
+            case QUORUM, DRAWN_QUORUM -> loaded.withBounds(bounds.rto(), 0);
         };
     }
 

@@ -92,7 +92,9 @@ final class World {
                 : Optional.empty();
         spec = new ClusterSpec(
                 CLUSTER,
-                withBackups(plan, declared(plan.zones().declaredIn(settings.cluster()))),
+                withBackups(
+                        plan,
+                        declared(plan.sync().policy().declaredIn(plan.zones().declaredIn(settings.cluster())))),
                 Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
         bounds = settings.bounds();
         for (var instance : spec.instances()) {

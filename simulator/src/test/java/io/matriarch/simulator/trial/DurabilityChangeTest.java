@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.simulator.calibration.Calibration;
@@ -21,11 +22,12 @@ import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that lives, is written to and gets another {@code pg_rpo}. */
+/** A cluster that lives, is written to and gets another {@code pg_rpo}, {@code pg_sync_strict} or {@code pg_sync_node_count}. */
 class DurabilityChangeTest {
 
     private final List<Violation> violations = new ArrayList<>();
@@ -100,6 +102,43 @@ class DurabilityChangeTest {
         assertThat(violations).isEmpty();
     }
 
+    @Test
+    void theNodeCountChangesWhileWritesGoOn() {
+        build(0);
+        applied(new SyncPolicy(true, Optional.of(2)));
+        assertThat(records.getLast().inForce()).singleElement().hasToString("any 2 of pg-sim-2, pg-sim-3");
+        writesGetThrough();
+
+        applied(SyncPolicy.DEFAULT);
+        assertThat(records.getLast().inForce()).singleElement().hasToString("any 1 of pg-sim-2, pg-sim-3");
+        assertThat(violations).isEmpty();
+    }
+
+    @Test
+    void strictnessChangesWhileNoStandbyIsLeft() {
+        build(0);
+        var injection = new Injection(world);
+        for (var target : List.of(Target.STANDBY, Target.CANDIDATE)) {
+            injection.begin(new PlannedFault(Duration.ZERO, Duration.ofMinutes(5), new Fault.HostCrashed(target)));
+            runs(Duration.ofSeconds(1));
+        }
+        writesWait();
+
+        applied(new SyncPolicy(false, Optional.empty()));
+        assertThat(records.getLast().current().isEmpty()).isTrue();
+        writesGetThrough();
+
+        applied(SyncPolicy.DEFAULT);
+        writesWait();
+        assertThat(violations).isEmpty();
+    }
+
+    private void writesWait() {
+        var before = acknowledged;
+        runs(Duration.ofSeconds(10));
+        assertThat(acknowledged).isEqualTo(before);
+    }
+
     private void build(long rpoBytes) {
         var settings = TrialSettings.defaults(Calibration.shipped()).withBounds(ClusterSettings.DEFAULT_RTO, rpoBytes);
         var history = new History(runtime.time(), History.Precision.MOMENTS);
@@ -127,10 +166,15 @@ class DurabilityChangeTest {
     }
 
     private void applied(long rpoBytes) {
-        var spec = new ClusterSpec(
-                World.CLUSTER,
-                world.spec.settings().withBounds(ClusterSettings.DEFAULT_RTO, rpoBytes),
-                world.spec.instances());
+        applied(world.spec.settings().withBounds(ClusterSettings.DEFAULT_RTO, rpoBytes));
+    }
+
+    private void applied(SyncPolicy policy) {
+        applied(policy.declaredIn(world.spec.settings()));
+    }
+
+    private void applied(ClusterSettings settings) {
+        var spec = new ClusterSpec(World.CLUSTER, settings, world.spec.instances());
         world.orchestrators.execute(new ClusterCommand.Apply(spec), _ -> {});
         runs(Duration.ofSeconds(10));
     }

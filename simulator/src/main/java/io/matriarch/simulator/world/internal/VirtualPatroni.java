@@ -7,6 +7,7 @@ import io.matriarch.lease.LeaderKeys;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
@@ -39,6 +40,9 @@ public final class VirtualPatroni {
 
     private boolean paused;
     private boolean initialized;
+    /** k, as the last leader has set it. */
+    private int acknowledgements;
+
     private Optional<Node> lastLeader = Optional.empty();
 
     public VirtualPatroni(
@@ -48,6 +52,7 @@ public final class VirtualPatroni {
         this.etcd = etcd;
         this.spec = spec;
         this.nodes = nodes;
+        acknowledgements = SyncPolicy.of(spec.settings()).acknowledgements(nodes.size() - 1);
     }
 
     /** Builds the cluster. */
@@ -144,7 +149,7 @@ public final class VirtualPatroni {
                 .toList();
         var hasAllCommits = !isSynchronous()
                 || lastLeader.equals(Optional.of(node))
-                || reached.size() > nodes.size() - 1 - acknowledgements();
+                || reached.size() > nodes.size() - 1 - acknowledgements;
         return hasAllCommits
                 && reached.contains(node)
                 && reached.stream()
@@ -154,17 +159,27 @@ public final class VirtualPatroni {
                                         .isAtLeast(other.postgres().position()));
     }
 
-    private int acknowledgements() {
-        return nodes.size() / 2;
+    /** With the default settings the model keeps k whatever is lost. */
+    private int wantedAcknowledgements(Node leader) {
+        var policy = SyncPolicy.of(spec.settings());
+        var running = (int) nodes.values().stream()
+                .filter(other -> !other.equals(leader)
+                        && other.postgres().isRunning()
+                        && network.connects(leader.place(), other.place()))
+                .count();
+        return policy.equals(SyncPolicy.DEFAULT)
+                ? acknowledgements
+                : Math.clamp(running, policy.strict() ? 1 : 0, policy.acknowledgements(nodes.size() - 1));
     }
 
     private void lead(Node node) {
         var postgres = node.postgres();
         if (!paused) {
+            acknowledgements = wantedAcknowledgements(node);
             postgres.commitRule(
-                    isSynchronous()
+                    isSynchronous() && acknowledgements > 0
                             ? new SyncRule.Any(
-                                    acknowledgements(),
+                                    acknowledgements,
                                     nodes.keySet().stream()
                                             .map(InstanceId::value)
                                             .toList())

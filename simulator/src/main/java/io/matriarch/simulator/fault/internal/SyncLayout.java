@@ -1,0 +1,49 @@
+package io.matriarch.simulator.fault.internal;
+
+import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.PatroniTags;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * The settings of synchronous replication in a trial.
+ *
+ * @param preferred how many instances, the first ones, have {@code sync_priority} 2
+ */
+public record SyncLayout(SyncPolicy policy, int preferred) {
+
+    public static final SyncLayout DEFAULT = new SyncLayout(SyncPolicy.DEFAULT, 0);
+
+    /** Never the default. Two instances are never strict, and the node count can exceed the number of standbys. */
+    public static SyncLayout draw(RandomGenerator random, int nodes) {
+        var strict = nodes > 2 && random.nextInt(3) == 0;
+        var count = strict || random.nextBoolean() ? Optional.of(1 + random.nextInt(nodes)) : Optional.<Integer>empty();
+        return new SyncLayout(
+                new SyncPolicy(strict, count), count.isPresent() && random.nextBoolean() ? random.nextInt(nodes) : 0);
+    }
+
+    /** {@code instance} with its priority. */
+    public InstanceSpec tag(InstanceSpec instance) {
+        if (instance.id().seq() > preferred) {
+            return instance;
+        }
+        var old = instance.patroni();
+        var tags = new PatroniTags(
+                old.nofailover(),
+                old.noloadbalance(),
+                old.nosync(),
+                old.clonefrom(),
+                old.replicatefrom(),
+                old.priority(),
+                Optional.of(new TreeMap<>(Map.of("sync_priority", "2"))));
+        return new InstanceSpec(
+                instance.id(),
+                instance.address(),
+                instance.role(),
+                Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))));
+    }
+}
