@@ -176,12 +176,7 @@ final class AgentProcess {
                 clock,
                 certificates::served,
                 new SyncKeyCache(lease::shown, ticker));
-        return RestServer.start(
-                        RestServer.addressOf(config),
-                        https,
-                        snapshot,
-                        inquiry,
-                        ticker)
+        return RestServer.start(RestServer.addressOf(config), https, snapshot, inquiry, ticker)
                 .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()));
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.matriarch.lease.StandbyKey;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.runtime.Deadline;
@@ -9,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /** The key {@code sync} for health checks. One caller at a time starts a read and waits briefly; the others, and all while etcd is away, get the last value. */
@@ -19,8 +18,8 @@ final class SyncKeyCache {
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofMillis(200);
 
-/** Long, because a call that times out closes the connection that renews the lease. */
-private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    /** Long, because a call that times out closes the connection that renews the lease. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final BiFunction<List<String>, Duration, Optional<SortedMap<String, String>>> etcd;
     private final Ticker ticker;
@@ -34,9 +33,24 @@ private static final Duration TIMEOUT = Duration.ofSeconds(15);
         expiry = Deadline.in(Duration.ZERO, ticker);
     }
 
-Optional<StandbyRecord> get() {
-if (expiry.hasPassed() && reading.compareAndSet(false, true)) { try { Thread.startVirtualThread(this::read).join(WAIT); } catch (InterruptedException closing) { Thread.currentThread().interrupt(); } }
-return last; }
+    Optional<StandbyRecord> get() {
+        if (expiry.hasPassed() && reading.compareAndSet(false, true)) {
+            try {
+                Thread.startVirtualThread(this::read).join(WAIT);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return last;
+    }
 
-private void read() { try { etcd.apply(List.of(KEY), TIMEOUT).ifPresent(keys -> last = Optional.ofNullable(keys.get(KEY)).flatMap(StandbyKey::parse)); expiry = Deadline.in(MAX_AGE, ticker); } finally { reading.set(false); } }
+    private void read() {
+        try {
+            etcd.apply(List.of(KEY), TIMEOUT)
+                    .ifPresent(keys -> last = Optional.ofNullable(keys.get(KEY)).flatMap(StandbyKey::parse));
+            expiry = Deadline.in(MAX_AGE, ticker);
+        } finally {
+            reading.set(false);
+        }
+    }
 }

@@ -1,8 +1,7 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.patroni.PatroniWords;
-import java.util.TreeMap;
 import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.postgres.AdoptedServer;
 import io.matriarch.agent.postgres.DataLocation;
 import io.matriarch.agent.postgres.OsAccount;
@@ -27,6 +26,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,7 +127,7 @@ final class Takeover {
             waiting.until(waiting.deadline(PORT_RELEASE), POLL, rest::tryToBind);
         }
         keepMemberKey();
-var pledge = Pledge.NONE.accept(plan.assignment());
+        var pledge = Pledge.NONE.accept(plan.assignment());
         if (plan.assignment() instanceof Assignment.Lead lead) {
             if (lead.upstream().isPresent()) {
                 server.createSlots();
@@ -145,11 +145,17 @@ var pledge = Pledge.NONE.accept(plan.assignment());
     }
 
     /** Patroni's member key shares its lease with the leader key, and that lease is about to be revoked. confd would take the server out of HAProxy. */
-private void keepMemberKey() {
-var key = "members/" + PatroniWords.name(config.instance(), config);
-lease.shown(List.of(key), ETCD_CALL).map(keys -> keys.get(key)).ifPresent(member -> lease.publish(new LeaderLease.Publication(config.instance(), member, STEP_TIMEOUT, Optional.empty(), new TreeMap<>()), ETCD_CALL)); }
+    private void keepMemberKey() {
+        var key = "members/" + PatroniWords.name(config.instance(), config);
+        lease.shown(List.of(key), ETCD_CALL)
+                .map(keys -> keys.get(key))
+                .ifPresent(member -> lease.publish(
+                        new LeaderLease.Publication(
+                                config.instance(), member, STEP_TIMEOUT, Optional.empty(), new TreeMap<>()),
+                        ETCD_CALL));
+    }
 
-/** Replaces the key that Patroni has left in one transaction, so that it is never absent. */
+    /** Replaces the key that Patroni has left in one transaction, so that it is never absent. */
     private LeaderLease.LeaseHandle acquire(Assignment.Lead lead) throws IOException {
         var claim = new LeaderLease.Claim(
                 lead.quorum().map(Assignment.Quorum::standbys), Optional.empty(), Optional.empty(), true);

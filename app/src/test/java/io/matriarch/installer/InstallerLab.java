@@ -63,7 +63,8 @@ final class InstallerLab implements AutoCloseable {
         step(1, (kind.equals("pigsty") ? "etcd_users " : "") + "member contents");
         onEach(MEMBERS, host -> step(host, host == 1 ? "access" : "member access"));
         server = "127.0.0.1:" + freePort();
-call(List.of("ssh-keygen", "-t", "ed25519", "-N", "", "-f", "key")).orThrow(); Files.createFile(file("known_hosts"));
+        call(List.of("ssh-keygen", "-t", "ed25519", "-N", "", "-f", "key")).orThrow();
+        Files.createFile(file("known_hosts"));
         Files.writeString(file("matriarch.conf"), """
                 matriarch {
                   http.listen = "%s"

@@ -73,8 +73,10 @@ final class InstallersSystemIT {
         assertThat(lab.run(primary, "cat /pg/log/callbacks"))
                 .containsPattern("on_role_change (primary|master) pg-test");
         awaitSynchronizedSlot(primary);
-        assertThat(lab.ask(1, "show data_directory")).as("pg1-path of Pigsty's pgBackRest").isEqualTo("/pg/data");
-beginEndlessBackup(primary);
+        assertThat(lab.ask(1, "show data_directory"))
+                .as("pg1-path of Pigsty's pgBackRest")
+                .isEqualTo("/pg/data");
+        beginEndlessBackup(primary);
         release("pg-test", primary);
         assertThat(lab.hosts.run(primary, "pgrep -a pgbackrest").output()).doesNotContain(" backup");
         assertThat(lab.ask(primary, "show archive_command")).isEqualTo("/bin/true");
@@ -169,9 +171,11 @@ beginEndlessBackup(primary);
         writeInventory("%s://%s.12:8008".formatted(scheme, SUBNET));
         assertThat(lab.prepare("cluster.yml")).contains("nothing was changed");
         if (scheme.equals("https")) {
-Files.writeString(lab.file("moved.yml"), lab.read("cluster.yml").replace("/service", "/elsewhere"));
-assertThat(lab.matriarch("adopt", "moved.yml", "--dry-run").output()).contains("vip-manager would cut its clients off"); }
-var catalog = lab.ask(1, CATALOG);
+            Files.writeString(lab.file("moved.yml"), lab.read("cluster.yml").replace("/service", "/elsewhere"));
+            assertThat(lab.matriarch("adopt", "moved.yml", "--dry-run").output())
+                    .contains("vip-manager would cut its clients off");
+        }
+        var catalog = lab.ask(1, CATALOG);
 
         unnoticed("adoption", 1, "adopt", "cluster.yml", "--timeout=3m");
 

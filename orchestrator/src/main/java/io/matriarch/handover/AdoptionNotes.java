@@ -1,10 +1,10 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.spec.SslMode;
 import io.matriarch.handover.HostSurvey.Patroni;
 import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,8 +130,19 @@ final class AdoptionNotes {
                     .named()
                     .orElseGet(TreeMap::new);
             var mode = host.equals(survey.primary()) ? NamedSetting.UPSTREAM_SSLMODE : NamedSetting.REPLICATION_SSLMODE;
-noteIf(host.server().standby() && host.connectionValue("sslmode").flatMap(SslMode::of).filter(SslMode::verifies).isPresent() && spec.settings().value(mode).filter(SslMode::verifies).isEmpty(), "replication no longer verifies certificates; declare %s and its root certificate to keep that".formatted(mode.key()));
-var found = host.variables();
+            noteIf(
+                    host.server().standby()
+                            && host.connectionValue("sslmode")
+                                    .flatMap(SslMode::of)
+                                    .filter(SslMode::verifies)
+                                    .isPresent()
+                            && spec.settings()
+                                    .value(mode)
+                                    .filter(SslMode::verifies)
+                                    .isEmpty(),
+                    "replication no longer verifies certificates; declare %s and its root certificate to keep that"
+                            .formatted(mode.key()));
+            var found = host.variables();
             found.putAll(survey.replicationTls());
             found.keySet().stream()
                     .filter(key -> !declared.containsKey(key) && !key.equals(NamedSetting.MEMBER_NAME.key()))

@@ -87,7 +87,9 @@ final class AdoptionObstacles {
     private void checkUpstream(UpstreamSpec upstream, ClusterSettings settings) {
         var leader = survey.primary();
         var host = leader.upstream().orElseThrow();
-refuseIf(leader.usersFile("sslcert").isPresent(), "the leader shows its upstream a client certificate, which Matriarch cannot; let it in by password alone first");
+        refuseIf(
+                leader.usersFile("sslcert").isPresent(),
+                "the leader shows its upstream a client certificate, which Matriarch cannot; let it in by password alone first");
         refuseIf(
                 (!isName(host) && !host.equals(upstream.address().value()))
                         || !leader.server().upstreamPort().equals(Optional.of(upstream.port())),
@@ -165,7 +167,15 @@ refuseIf(leader.usersFile("sslcert").isPresent(), "the leader shows its upstream
         refuseIf(
                 !server.system().equals(survey.primary().server().system()),
                 "its system identifier differs from the primary's");
-        refuseIf(server.standby() && server.upstream().isEmpty(), "the standby is not streaming" + (host.patroni().filter(own -> own.tags().path("nostream").asBoolean()).isPresent() ? "; remove its tag nostream until Matriarch has the backup repository" : ""));
+        refuseIf(
+                server.standby() && server.upstream().isEmpty(),
+                "the standby is not streaming"
+                        + (host.patroni()
+                                        .filter(own ->
+                                                own.tags().path("nostream").asBoolean())
+                                        .isPresent()
+                                ? "; remove its tag nostream until Matriarch has the backup repository"
+                                : ""));
         refuseIf(
                 host.equals(survey.primary()) && !instance.role().mayLead(),
                 "it is the primary, but its pg_role is never promoted");

@@ -42,9 +42,9 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
     }
 
     /** Those that Patroni would take for its own. The epoch stays, for it must never go back.
- *
- * @param members prefixes of their names
- */
+     *
+     * @param members prefixes of their names
+     */
     void delete(boolean leader, List<String> members) {
         var prefixes = new ArrayList<>(List.of(keys.standbys(), keys.ahead()));
         if (leader) {

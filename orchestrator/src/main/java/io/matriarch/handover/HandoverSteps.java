@@ -1,8 +1,5 @@
 package io.matriarch.handover;
 
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.member.MemberNames;
 import io.matriarch.cluster.Assignments;
 import io.matriarch.cluster.HandoverProgress.Outcome;
 import io.matriarch.cluster.HandoverWork;
@@ -19,8 +16,11 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.event.HandoverKind;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -221,17 +221,24 @@ public final class HandoverSteps implements HandoverWork {
         var mayGoBack = handover.followsSuspension()
                 && ClusterKeys.of(etcd, state.name(), state.settings()).leader().isPresent();
         var keepKeys = new ArrayList<InstanceId>();
-hosts.map(standbys(state), host -> Optional.of(host.instance()).filter(_ -> stopAgent(host, handover.kind()))).forEach(id -> id.ifPresent(keepKeys::add));
+        hosts.map(standbys(state), host -> Optional.of(host.instance()).filter(_ -> stopAgent(host, handover.kind())))
+                .forEach(id -> id.ifPresent(keepKeys::add));
         if (mayGoBack && hosts.succeeding(List.of(first(state)), "probe").isEmpty() && isReversible(standbys(state))) {
             hosts.each(standbys(state), host -> hosts.run(host, "allow-agent"));
             return new Outcome.Undone(first(state).instance() + " is unreachable, or its PostgreSQL has stopped");
         }
         // Tells another orchestrator that repeats this step that the primary may have no agent.
         hosts.each(standbys(state), host -> hosts.run(host, "make-release-final"));
-        if (stopAgent(first(state), handover.kind())) { keepKeys.add(first(state).instance()); }
-var others = state.instances().keySet().stream().filter(id -> !keepKeys.contains(id)).map(MemberNames.of(state.settings())::nameOf).toList();
-ClusterKeys.of(etcd, state.name(), state.settings()).delete(keepKeys.stream().noneMatch(state::isLedBy), keepKeys.isEmpty() ? List.of("") : others);
-leaveServers(state, handover.kind());
+        if (stopAgent(first(state), handover.kind())) {
+            keepKeys.add(first(state).instance());
+        }
+        var others = state.instances().keySet().stream()
+                .filter(id -> !keepKeys.contains(id))
+                .map(MemberNames.of(state.settings())::nameOf)
+                .toList();
+        ClusterKeys.of(etcd, state.name(), state.settings())
+                .delete(keepKeys.stream().noneMatch(state::isLedBy), keepKeys.isEmpty() ? List.of("") : others);
+        leaveServers(state, handover.kind());
         return new Outcome.Done();
     }
 
@@ -294,14 +301,20 @@ leaveServers(state, handover.kind());
     }
 
     /** Patroni's {@code standby_cluster}; an empty value removes its key. */
-private static SortedMap<String, Object> standbyCluster(UpstreamSpec upstream, ClusterSettings settings) {
-var keys = new TreeMap<String, Object>();
-keys.put("host", upstream.address().value()); keys.put("port", upstream.port());
-keys.put("primary_slot_name", settings.declared(NamedSetting.UPSTREAM_SLOT).orElse(""));
-keys.put("recovery_min_apply_delay", upstream.delay().map(delay -> delay.toMillis() + "ms").orElse(""));
-return keys; }
+    private static SortedMap<String, Object> standbyCluster(UpstreamSpec upstream, ClusterSettings settings) {
+        var keys = new TreeMap<String, Object>();
+        keys.put("host", upstream.address().value());
+        keys.put("port", upstream.port());
+        keys.put(
+                "primary_slot_name",
+                settings.declared(NamedSetting.UPSTREAM_SLOT).orElse(""));
+        keys.put(
+                "recovery_min_apply_delay",
+                upstream.delay().map(delay -> delay.toMillis() + "ms").orElse(""));
+        return keys;
+    }
 
-private void resumePatroni(ClusterState state) {
+    private void resumePatroni(ClusterState state) {
         var ours = new ArrayList<>(memberSlots(state));
         ours.removeAll(patroniSlots(members(state)));
         // A server that is seen to be stopped cannot become a second primary, so it is left to Patroni.

@@ -30,7 +30,9 @@ record HostSurvey(
         Optional<Patroni> patroni,
         List<String> problems,
         List<String> passwordFile,
-        Optional<String> poolMode, Optional<String> upstreamAddress, List<String> keyReaders) {
+        Optional<String> poolMode,
+        Optional<String> upstreamAddress,
+        List<String> keyReaders) {
 
     private static final Pattern FIELD = Pattern.compile("((?:[^:\\\\]|\\\\.)*+)(?::|$)");
 
@@ -64,10 +66,14 @@ record HostSurvey(
     record Slot(String name, boolean logical) {}
 
     /**
- * @param variables what a member's own configuration means in an inventory
- * @param addresses of etcd's host names, as the member resolves them
- */
-    record Carried(SortedMap<String, String> variables, Optional<Secret> restPassword, Optional<EtcdAccess> etcd, Optional<SortedMap<String, String>> addresses) {}
+     * @param variables what a member's own configuration means in an inventory
+     * @param addresses of etcd's host names, as the member resolves them
+     */
+    record Carried(
+            SortedMap<String, String> variables,
+            Optional<Secret> restPassword,
+            Optional<EtcdAccess> etcd,
+            Optional<SortedMap<String, String>> addresses) {}
 
     /** @param verifier of the monitoring role only */
     record Role(String name, boolean superuser, boolean hasPassword, Optional<Secret> verifier) {}
@@ -131,7 +137,9 @@ record HostSurvey(
                 Patroni.in(lines),
                 values(lines, "problem").toList(),
                 values(lines, "pgpass").toList(),
-                values(lines, "pooler").findFirst(), values(lines, "upstream").findFirst(), values(lines, "reader").toList());
+                values(lines, "pooler").findFirst(),
+                values(lines, "upstream").findFirst(),
+                values(lines, "reader").toList());
     }
 
     static Stream<String> values(List<String> lines, String key) {
@@ -139,7 +147,8 @@ record HostSurvey(
     }
 
     HostSurvey as(InstanceId other) {
-        return new HostSurvey(other, address, server, patroni, problems, passwordFile, poolMode, upstreamAddress, keyReaders);
+        return new HostSurvey(
+                other, address, server, patroni, problems, passwordFile, poolMode, upstreamAddress, keyReaders);
     }
 
     /** Empty text for a parameter that this version does not have. */
@@ -177,9 +186,11 @@ record HostSurvey(
     }
 
     /** Where it streams from: an address, if the host can resolve the name. */
-Optional<String> upstream() { return server.upstream().map(upstreamAddress::orElse); }
+    Optional<String> upstream() {
+        return server.upstream().map(upstreamAddress::orElse);
+    }
 
-boolean isDelayed() {
+    boolean isDelayed() {
         return server.standby() && !setting("recovery_min_apply_delay").equals("0");
     }
 
@@ -210,18 +221,23 @@ boolean isDelayed() {
                 .flatMap(SslMode::of)
                 .filter(SslMode::isEncrypted)
                 .ifPresent(mode -> {
-                    var root = Optional.ofNullable(variables().get(NamedSetting.REPLICATION_SSLROOTCERT.key())).or(() -> usersFile("sslrootcert").filter(file -> file.startsWith("/")));
-// Given a root certificate, libpq verifies the issuer in every mode.
-variables.put(modeKey, (root.isEmpty() ? SslMode.REQUIRE : mode.verifies() ? mode : SslMode.VERIFY_CA).word());
+                    var root = Optional.ofNullable(variables().get(NamedSetting.REPLICATION_SSLROOTCERT.key()))
+                            .or(() -> usersFile("sslrootcert").filter(file -> file.startsWith("/")));
+                    // Given a root certificate, libpq verifies the issuer in every mode.
+                    variables.put(
+                            modeKey,
+                            (root.isEmpty() ? SslMode.REQUIRE : mode.verifies() ? mode : SslMode.VERIFY_CA).word());
                     root.ifPresent(file -> variables.put(rootKey, file));
                 });
         return variables;
     }
 
     /** A file in primary_conninfo, unless it is one of Matriarch's from before a release. */
-Optional<String> usersFile(String key) { return connectionValue(key).filter(file -> !file.matches(".*/secrets/(none|root\\.crt)")); }
+    Optional<String> usersFile(String key) {
+        return connectionValue(key).filter(file -> !file.matches(".*/secrets/(none|root\\.crt)"));
+    }
 
-/** The password of {@code role} that Patroni or this standby logs in with. */
+    /** The password of {@code role} that Patroni or this standby logs in with. */
     Optional<Secret> replicationPassword(String role) {
         if (patroni.isPresent()) {
             return patroni.filter(own -> own.replicationUser().equals(role)).flatMap(Patroni::replicationPassword);

@@ -1,6 +1,5 @@
 package io.matriarch.handover;
 
-import java.util.Locale;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -20,6 +19,7 @@ import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -158,8 +158,16 @@ final class SurveyedInventory {
                 var member = hosts.putObject(match.group(1).replaceAll("[\\[\\]]", ""))
                         .put("etcd_seq", hosts.size());
                 // The name may be known only on the hosts. It stays for the certificate.
-survey.hosts().stream().flatMap(one -> one.patroni().flatMap(Patroni::carried).flatMap(HostSurvey.Carried::addresses).map(all -> all.get(match.group(1).toLowerCase(Locale.ROOT))).stream()).findFirst().ifPresent(address -> member.put("ansible_host", address));
-Optional.ofNullable(match.group(2)).ifPresent(port -> member.put("etcd_port", Integer.parseInt(port)));
+                survey.hosts().stream()
+                        .flatMap(one -> one
+                                .patroni()
+                                .flatMap(Patroni::carried)
+                                .flatMap(HostSurvey.Carried::addresses)
+                                .map(all -> all.get(match.group(1).toLowerCase(Locale.ROOT)))
+                                .stream())
+                        .findFirst()
+                        .ifPresent(address -> member.put("ansible_host", address));
+                Optional.ofNullable(match.group(2)).ifPresent(port -> member.put("etcd_port", Integer.parseInt(port)));
             }
         }
         if (!hosts.isEmpty()) {

@@ -127,9 +127,14 @@ public final class SurveyingPlanner implements HandoverPlanner {
                                 .formatted(key, holder.get()));
             } else if (holder.isEmpty() && survey.patroni().isPresent()) {
                 var moved = "Patroni's leader key is not %s in this cluster's etcd".formatted(key);
-notes.add(moved + "; point vip-manager, confd and patronictl there, or they lose the primary");
-survey.hosts().stream().flatMap(host -> host.keyReaders().stream()).distinct().forEach(reader -> obstacles.add("%s, so %s would cut its clients off; keep Patroni's etcd, namespace and scope, or stop %2$s and reconfigure it afterwards".formatted(moved, reader)));
-}
+                notes.add(moved + "; point vip-manager, confd and patronictl there, or they lose the primary");
+                survey.hosts().stream()
+                        .flatMap(host -> host.keyReaders().stream())
+                        .distinct()
+                        .forEach(reader -> obstacles.add(
+                                "%s, so %s would cut its clients off; keep Patroni's etcd, namespace and scope, or stop %2$s and reconfigure it afterwards"
+                                        .formatted(moved, reader)));
+            }
         } catch (HandoverFailure unreachable) {
             obstacles.addAll(unreachable.reasons());
             if (!spec.settings().usesExternalEtcd()

@@ -25,8 +25,14 @@ record PatroniHost(NodeLayout layout, HostFacts facts) {
                 .map(unit -> new AgentUnit.RootFile(
                         "/etc/sudoers.d/zz-matriarch-" + instance.id(),
                         "440",
-                        Stream.of("disable --now " + unit, "enable --now " + unit, "start " + unit, "start " + layout.unit(instance).name(), "restart " + layout.unit(instance).name())
-                                .map(arguments -> "%s ALL=(root) NOPASSWD: /usr/bin/systemctl %s\n".formatted(layout.user(), arguments))
+                        Stream.of(
+                                        "disable --now " + unit,
+                                        "enable --now " + unit,
+                                        "start " + unit,
+                                        "start " + layout.unit(instance).name(),
+                                        "restart " + layout.unit(instance).name())
+                                .map(arguments -> "%s ALL=(root) NOPASSWD: /usr/bin/systemctl %s\n"
+                                        .formatted(layout.user(), arguments))
                                 .collect(Collectors.joining())))
                 .filter(_ -> !facts.has(
                         "patroni-sudo", String.valueOf(instance.settings().restPort())))

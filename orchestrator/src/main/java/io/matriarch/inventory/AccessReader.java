@@ -179,8 +179,12 @@ final class AccessReader {
         if (name.isEmpty()) {
             return List.of(line);
         }
-        var networks = ofPooler || (!line.method().equals("reject") && line.users()
-                                .equals(ReplicationRole.read(host, reader).value())) ? reader.addresses().networks(at, name.get())
+        var networks = ofPooler
+                        || (!line.method().equals("reject")
+                                && line.users()
+                                        .equals(ReplicationRole.read(host, reader)
+                                                .value()))
+                ? reader.addresses().networks(at, name.get())
                 : List.<String>of();
         if (networks.isEmpty()) {
             reader.findings()

@@ -102,9 +102,11 @@ final class HostAddresses {
         }
         var all = used.getOrDefault(lower(text), candidates(text));
         if (!all.isEmpty()) {
-            use(at, text, all); }
-// A host of the inventory is recorded with one address, and may connect from its others.
-return Stream.concat(all.stream(), candidates(text).stream()).distinct()
+            use(at, text, all);
+        }
+        // A host of the inventory is recorded with one address, and may connect from its others.
+        return Stream.concat(all.stream(), candidates(text).stream())
+                .distinct()
                 .flatMap(address -> AccessLine.network(address.value()).stream())
                 .toList();
     }

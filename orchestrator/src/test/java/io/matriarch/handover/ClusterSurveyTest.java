@@ -85,7 +85,8 @@ class ClusterSurveyTest {
                     dynamic,
                     List.of(members),
                     List.of(),
-                    Optional.of(new HostSurvey.Carried(variables, Optional.empty(), Optional.empty(), Optional.empty())),
+                    Optional.of(
+                            new HostSurvey.Carried(variables, Optional.empty(), Optional.empty(), Optional.empty())),
                     Optional.empty()));
         }
 
@@ -113,7 +114,9 @@ class ClusterSurveyTest {
                     patroni,
                     List.of(),
                     passwordFile,
-                    Optional.empty(), Optional.empty(), List.of());
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of());
         }
     }
 
@@ -247,9 +250,9 @@ class ClusterSurveyTest {
         assertThat(obstacles(spec())).isEmpty();
         assertThat(survey().formerSlots()).isEmpty();
 
-primary.current.put("primary_conninfo", "sslmode=require sslrootcert=/ca.crt sslcert=/me.crt");
-assertThat(inventory()).contains("pg_upstream_sslmode: \"verify-ca\"");
-assertThat(obstacles(spec())).singleElement().asString().contains("client certificate");
+        primary.current.put("primary_conninfo", "sslmode=require sslrootcert=/ca.crt sslcert=/me.crt");
+        assertThat(inventory()).contains("pg_upstream_sslmode: \"verify-ca\"");
+        assertThat(obstacles(spec())).singleElement().asString().contains("client certificate");
     }
 
     @Test

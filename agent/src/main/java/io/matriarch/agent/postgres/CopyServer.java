@@ -49,7 +49,8 @@ final class CopyServer {
         files = host.files();
         postmaster = new Postmaster(
                 host.at(niceness),
-                directory.data(), directory::data,
+                directory.data(),
+                directory::data,
                 directory.root().resolve("postgresql.log"),
                 new Processes(directory.data(), host.waiting()),
                 host.waiting());

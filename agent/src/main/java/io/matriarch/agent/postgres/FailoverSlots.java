@@ -1,12 +1,12 @@
 package io.matriarch.agent.postgres;
 
-import java.util.List;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -31,14 +31,18 @@ final class FailoverSlots {
 
     /** Fits a cluster's parameters to one instance. Consumers would wait for ever for a member that does not stream from it. */
     static void adjust(Map<String, String> parameters, ServerSettings settings) {
-        var listed = List.of(parameters.getOrDefault("synchronized_standby_slots", "").toLowerCase(Locale.ROOT).split("\\W+", -1));
-// Without its relay in the list, nothing else keeps consumers from getting ahead of a cascading member.
-var unused = settings.members().stream()
+        var listed = List.of(parameters
+                .getOrDefault("synchronized_standby_slots", "")
+                .toLowerCase(Locale.ROOT)
+                .split("\\W+", -1));
+        // Without its relay in the list, nothing else keeps consumers from getting ahead of a cascading member.
+        var unused = settings.members().stream()
                 .filter(member -> member.instance().equals(settings.instance())
                         || member.patroni().nostream()
                         || member.patroni()
                                 .replicatefrom()
-                                .filter(relay -> !relay.equals(settings.instance()) && listed.contains(relay.slotName()))
+                                .filter(relay ->
+                                        !relay.equals(settings.instance()) && listed.contains(relay.slotName()))
                                 .isPresent())
                 .map(member -> member.instance().slotName())
                 .toList();

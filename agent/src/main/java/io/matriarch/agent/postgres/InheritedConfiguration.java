@@ -66,11 +66,17 @@ record InheritedConfiguration(SortedMap<String, String> parameters, String hostB
     }
 
     /** The data directory as the adopted server spelled it, perhaps through a link. pgBackRest compares that text with its {@code pg1-path}. */
-static Path spelledData(Home home) {
-try { var spelled = Path.of(text(directory(home).resolve("data-directory")).strip()); return spelled.isAbsolute() && Files.isSameFile(spelled, home.data()) ? spelled : home.data(); }
-catch (IOException gone) { return home.data(); } }
+    static Path spelledData(Home home) {
+        try {
+            var spelled =
+                    Path.of(text(directory(home).resolve("data-directory")).strip());
+            return spelled.isAbsolute() && Files.isSameFile(spelled, home.data()) ? spelled : home.data();
+        } catch (IOException gone) {
+            return home.data();
+        }
+    }
 
-/** All that was captured. Of what ALTER SYSTEM had set, only what {@link AutoConfiguration} is going to take out of its file. */
+    /** All that was captured. Of what ALTER SYSTEM had set, only what {@link AutoConfiguration} is going to take out of its file. */
     static SortedMap<String, String> captured(Path directory) throws IOException {
         var values = Configuration.valuesIn(text(directory.resolve(SETTINGS)));
         var altered = Configuration.valuesIn(text(directory.resolve(ALTERED)));

@@ -125,7 +125,13 @@ public final class LocalPostgres implements PostgresServer {
         processes = new Processes(home.data(), waiting);
         log = new ServerLog(home.data(), installation.log());
         slots = new UserSlots(home, files, installation, ticker);
-        postmaster = new Postmaster(account, home.data(), () -> InheritedConfiguration.spelledData(home), installation.log(), processes, waiting);
+        postmaster = new Postmaster(
+                account,
+                home.data(),
+                () -> InheritedConfiguration.spelledData(home),
+                installation.log(),
+                processes,
+                waiting);
 
         wal = new OwnWal(
                 home.data(), new WalMark(home.directory().resolve("wal-position")), inspection, postmaster, waiting);

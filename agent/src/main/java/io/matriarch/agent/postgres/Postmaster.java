@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import java.util.function.Supplier;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Deadline;
 import java.io.File;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,7 @@ final class Postmaster {
 
     private final OsAccount account;
     private final Path data;
-private final Supplier<Path> spelledData;
+    private final Supplier<Path> spelledData;
     private final Path log;
     private final Processes processes;
     private final Waiting waiting;
@@ -40,9 +40,11 @@ private final Supplier<Path> spelledData;
     private volatile @Nullable Process child;
     private volatile Processes.@Nullable Stat main;
 
-    Postmaster(OsAccount account, Path data, Supplier<Path> spelledData, Path log, Processes processes, Waiting waiting) {
+    Postmaster(
+            OsAccount account, Path data, Supplier<Path> spelledData, Path log, Processes processes, Waiting waiting) {
         this.account = account;
-        this.data = data; this.spelledData = spelledData;
+        this.data = data;
+        this.spelledData = spelledData;
         this.log = log;
         this.processes = processes;
         this.waiting = waiting;
@@ -111,8 +113,10 @@ private final Supplier<Path> spelledData;
 
     private Process launch(Programs programs) throws IOException {
         // The working directory marks it as ours from its first moment on.
-        var builder = new ProcessBuilder(
-                        account.command(List.of(programs.of("postgres").toString(), "-D", spelledData.get().toString())))
+        var builder = new ProcessBuilder(account.command(List.of(
+                        programs.of("postgres").toString(),
+                        "-D",
+                        spelledData.get().toString())))
                 .directory(data.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)

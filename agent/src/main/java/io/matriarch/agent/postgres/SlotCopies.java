@@ -83,7 +83,8 @@ final class SlotCopies implements AutoCloseable {
         if (!managed
                 && local.ask(ANSWER, SlotCopies::standby)
                         .toOptional()
-                        .filter(standby -> standby.syncsItself() || !frozen(standby).isEmpty())
+                        .filter(standby ->
+                                standby.syncsItself() || !frozen(standby).isEmpty())
                         .isEmpty()) {
             return Optional.of(new Round(SlotReport.NONE, new TreeMap<>(), true));
         }
@@ -100,7 +101,9 @@ final class SlotCopies implements AutoCloseable {
         ledger.add(originals.keySet());
         failoverSlots.retain(originals.keySet());
         var warnings = new ArrayList<>(frozen(here));
-if (managed) { warnings.addAll(dropLeftovers(here, originals)); }
+        if (managed) {
+            warnings.addAll(dropLeftovers(here, originals));
+        }
         var feedback = Optional.ofNullable(all.get(settings.instance().slotName()))
                         .filter(ReplicationSlot::holdsCatalog)
                         .isPresent()
@@ -123,17 +126,30 @@ if (managed) { warnings.addAll(dropLeftovers(here, originals)); }
     }
 
     /** Warnings about the slots that PostgreSQL no longer synchronizes. It does so only from a primary. */
-private List<String> frozen(Standby here) {
-var cascades = Member.of(settings.instance(), settings.members()).flatMap(self -> self.patroni().replicatefrom()).isPresent() && source.ask(ANSWER, Promoting::acceptsWrites).toOptional().equals(Optional.of(false));
-return here.slots().values().stream().filter(slot -> slot.synced() && !slot.invalid() && (cascades || !here.syncsItself()))
-.map(slot -> "replication slot %s retains WAL, and only sync_replication_slots can advance or drop it; %s".formatted(slot.name(), cascades || settings.isNostream() ? "that needs a stream from the primary, so run `matriarch reinit`" : "turn that on, or run `matriarch reinit`")).toList(); }
+    private List<String> frozen(Standby here) {
+        var cascades = Member.of(settings.instance(), settings.members())
+                        .flatMap(self -> self.patroni().replicatefrom())
+                        .isPresent()
+                && source.ask(ANSWER, Promoting::acceptsWrites).toOptional().equals(Optional.of(false));
+        return here.slots().values().stream()
+                .filter(slot -> slot.synced() && !slot.invalid() && (cascades || !here.syncsItself()))
+                .map(slot ->
+                        "replication slot %s retains WAL, and only sync_replication_slots can advance or drop it; %s"
+                                .formatted(
+                                        slot.name(),
+                                        cascades || settings.isNostream()
+                                                ? "that needs a stream from the primary, so run `matriarch reinit`"
+                                                : "turn that on, or run `matriarch reinit`"))
+                .toList();
+    }
 
-/** Returns warnings about the slots that stay. */
+    /** Returns warnings about the slots that stay. */
     private List<String> dropLeftovers(Standby here, SortedMap<String, ReplicationSlot> originals) throws IOException {
         var warnings = new ArrayList<String>();
         for (var slot : here.slots().values()) {
             if (originals.containsKey(slot.name())
-                    || slot.synced() || slot.active()
+                    || slot.synced()
+                    || slot.active()
                     || ReplicationSlot.isOfAMember(
                             slot.name(), settings.instance().cluster())) {
                 continue;

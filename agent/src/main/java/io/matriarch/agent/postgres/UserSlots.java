@@ -91,12 +91,17 @@ final class UserSlots implements AutoCloseable {
             return new SlotReport(List.of(), new TreeMap<>(), warnings, false);
         }
         if (report.isWritable()) {
-            var own = ofPrimary(report.userSlots().ready().stream()
+            var own = ofPrimary(
+                    report.userSlots().ready().stream()
                             .filter(name -> ReplicationSlot.isOfAUser(
                                     name, settings.instance().cluster()))
-                            .toList(), warnings);
-// Without pg_slot_sync nothing waits for these slots, but one that a promotion has lost is still reported.
-return settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow() ? own : new SlotReport(List.of(), new TreeMap<>(), own.warnings(), false); }
+                            .toList(),
+                    warnings);
+            // Without pg_slot_sync nothing waits for these slots, but one that a promotion has lost is still reported.
+            return settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow()
+                    ? own
+                    : new SlotReport(List.of(), new TreeMap<>(), own.warnings(), false);
+        }
         unreadyAtPromotion.clear();
         var streams =
                 report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();

@@ -1,7 +1,7 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.protocol.spec.Units;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.spec.Units;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,9 +17,9 @@ import java.util.TreeMap;
 record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
 
     /** In bytes. */
-static final long LAG = 1 << 20;
+    static final long LAG = 1 << 20;
 
-static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
+    static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
 
     PreviousAnswers {
         statuses = new TreeMap<>(statuses);
@@ -55,10 +55,21 @@ static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
                 .map(status -> Answer.text(status, ""));
     }
 
-/** For another load balancer's filters: each must have passed by itself, and a lag if {@link #LAG} has. */
-private Optional<Integer> combined(String path, SortedMap<String, String> query) {
-var passes = query.entrySet().stream().allMatch(filter -> passed(key(path, new TreeMap<>(Collections.singletonMap(filter.getKey(), filter.getKey().equals("lag") && Units.bytes(filter.getValue()).orElse(0L) >= LAG ? Long.toString(LAG) : filter.getValue())))));
-return Optional.ofNullable(statuses.get(path)).filter(_ -> passes); }
+    /** For another load balancer's filters: each must have passed by itself, and a lag if {@link #LAG} has. */
+    private Optional<Integer> combined(String path, SortedMap<String, String> query) {
+        var passes = query.entrySet().stream()
+                .allMatch(filter -> passed(key(
+                        path,
+                        new TreeMap<>(Collections.singletonMap(
+                                filter.getKey(),
+                                filter.getKey().equals("lag")
+                                                && Units.bytes(filter.getValue())
+                                                                .orElse(0L)
+                                                        >= LAG
+                                        ? Long.toString(LAG)
+                                        : filter.getValue())))));
+        return Optional.ofNullable(statuses.get(path)).filter(_ -> passes);
+    }
 
     /** Whether the new agent has seen its server and, where that still has the leader's role, has confirmed the lease. */
     boolean areSupersededBy(Snapshot seen) {

@@ -85,9 +85,13 @@ public final class RestHandover {
         var ofServices = config.settings().around().services().stream()
                 .map(ServiceSpec::check)
                 .flatMap(check -> Stream.of(check, ServiceMembers.POOLED + check));
-        var tags = PatroniKeys.tags(config).properties().stream().map(tag -> "tag_" + tag.getKey() + "=" + URLEncoder.encode(tag.getValue().asText(), StandardCharsets.UTF_8));
-var filtered = Stream.concat(Stream.of("lag=" + PreviousAnswers.LAG), tags).flatMap(filter -> Stream.of("/replica?", "/read-only?", "/sync?", "/async?").map(path -> path + filter));
-var checks = Stream.of(CHECKS.stream(), ofServices, filtered)
+        var tags = PatroniKeys.tags(config).properties().stream()
+                .map(tag -> "tag_" + tag.getKey() + "="
+                        + URLEncoder.encode(tag.getValue().asText(), StandardCharsets.UTF_8));
+        var filtered = Stream.concat(Stream.of("lag=" + PreviousAnswers.LAG), tags)
+                .flatMap(filter -> Stream.of("/replica?", "/read-only?", "/sync?", "/async?")
+                        .map(path -> path + filter));
+        var checks = Stream.of(CHECKS.stream(), ofServices, filtered)
                 .flatMap(some -> some)
                 .distinct()
                 .toList();

@@ -36,7 +36,7 @@ class PreviousAnswersTest {
     void anotherLoadBalancersFiltersPassIfEachTagHas() {
         var recorded = new TreeMap<>(OF_STANDBY);
         recorded.put(PreviousAnswers.key("/replica", RestServer.query("tag_dc=a")), 200);
-recorded.put(PreviousAnswers.key("/replica", RestServer.query("lag=" + PreviousAnswers.LAG)), 200);
+        recorded.put(PreviousAnswers.key("/replica", RestServer.query("lag=" + PreviousAnswers.LAG)), 200);
         var answers = PreviousAnswers.of(recorded, 100, NO_LEASE);
 
         assertThat(answers.to("/replica", RestServer.query("lag=100MB&tag_dc=a"), 1)

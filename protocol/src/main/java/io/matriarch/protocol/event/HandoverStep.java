@@ -16,7 +16,7 @@ public enum HandoverStep {
     /** Of an adoption that has not touched a server. */
     UNDO("undoing the adoption"),
     SUSPEND("waiting for every agent to stop making changes"),
-    STOP_AGENTS("stopping the agents and deleting their keys in etcd; PostgreSQL keeps running"),
+    STOP_AGENTS("stopping the agents; PostgreSQL keeps running"),
     RESTORE_PATRONI("restoring Patroni's configuration files, slots and keys"),
     START_PATRONI("starting Patroni in pause mode, on the primary first"),
     RESUME_PATRONI("resuming Patroni");
