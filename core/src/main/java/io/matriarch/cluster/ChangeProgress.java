@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
@@ -257,6 +258,8 @@ final class ChangeProgress {
         }
         var checkpoint = seen.node(change.from()).word().flatMap(word -> word.outcomeOf(change.operation()));
         if (checkpoint.isEmpty()) {
+// The synchronous set does not change during a switchover.
+if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT) && seen.node(change.from()).word().filter(AgentReport::commitsWait).isPresent() && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, seen, id))) { return abandon(change, "commits wait for a synchronous standby"); }
             var patience = later(change.startedAt(), seen.startedAt()).plus(CHECKPOINT);
             return now.isBefore(patience)
                     ? Reaction.none()

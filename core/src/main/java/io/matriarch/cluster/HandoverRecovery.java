@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.failover.Contact;
@@ -55,21 +56,24 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
     /** The synchronous set follows the standbys only once the failover policy runs, and until then commits would wait. */
     private List<ClusterEvent> whenStandbysAreLost() {
         var state = context.state();
-        var blocksCommits = handover.step() == HandoverStep.MANAGE_PRIMARY
+        var isStuck = handover.problem().isPresent();
+var blocksCommits = (handover.step() == HandoverStep.MANAGE_PRIMARY || (isStuck && handover.step() == HandoverStep.MOVE_STANDBY))
                 && !SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
-                && state.standbys().count(context.members(id -> !isLost(id)))
+                && state.standbys().count(context.members(id -> !isLost(id) && !(isStuck && hasStoppedStreaming(id))))
                         < state.standbys().acknowledgements();
         return blocksCommits
                 ? List.of(
                         progressed(
                                 HandoverStep.DROP_SLOTS,
                                 Optional.empty(),
-                                "commits wait for an unreachable standby, so automatic failover begins now"),
+                                "commits wait for a lost standby, so automatic failover begins now"),
                         new ClusterResumed(context.now()))
                 : List.of();
     }
 
-    private Optional<String> whyNotReleased() {
+    private boolean hasStoppedStreaming(InstanceId id) { return context.seen().node(id).postgres().filter(server -> server.upstream().filter(PostgresReport.Upstream::streaming).isEmpty()).isPresent(); }
+
+private Optional<String> whyNotReleased() {
         var lost = context.members(context::isLost);
         if (!lost.isEmpty()) {
             return Optional.of("the agent of %s is unreachable".formatted(UpgradeMove.names(lost)));
@@ -102,7 +106,7 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
             return resuming(why);
         }
         if (!LostHosts.isPrimarySilent(context)
-                || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty())) {
+                || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty()) || mayLackCommits()) {
             return List.of();
         }
         var suspected = suspected();
@@ -121,7 +125,13 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
         return events;
     }
 
-    /** Turns on automatic failover and lets every agent work. The adoption ends once the cluster is healthy. */
+    /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
+private boolean mayLackCommits() {
+var seen = context.seen();
+var reported = seen.node(primary()).report().flatMap(report -> report.postgres().position());
+return !SyncPolicy.of(context.state().settings()).strict() && context.state().standbys().standbys().stream().flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::position).stream()).noneMatch(position -> reported.filter(position::isAtLeast).isPresent()); }
+
+/** Turns on automatic failover and lets every agent work. The adoption ends once the cluster is healthy. */
     private List<ClusterEvent> resuming(String why) {
         return List.of(
                 progressed(HandoverStep.DROP_SLOTS, Optional.empty(), why + ", so automatic failover begins now"),

@@ -89,7 +89,7 @@ public final class RestHandover {
                 .map(tag -> "tag_" + tag.getKey() + "="
                         + URLEncoder.encode(tag.getValue().asText(), StandardCharsets.UTF_8));
         var filtered = Stream.concat(Stream.of("lag=" + PreviousAnswers.LAG), tags)
-                .flatMap(filter -> Stream.of("/replica?", "/read-only?", "/sync?", "/async?")
+                .flatMap(filter -> Stream.of("/replica?", "/read-only?", "/sync?", "/async?", "/health?")
                         .map(path -> path + filter));
         var checks = Stream.of(CHECKS.stream(), ofServices, filtered)
                 .flatMap(some -> some)
