@@ -1,12 +1,12 @@
 package io.matriarch.agent;
 
-import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -100,9 +100,15 @@ final class Leading {
         var behind = written.isPresent()
                 && shown.filter(timeline -> timeline.compareTo(written.get()) < 0)
                         .isPresent();
-        // The checkpointer releases the commits that wait for a lost standby, and reloads nothing during an immediate checkpoint.
-var mayGoOnAlone = behind && Singing.awaitsFirstWrite(turn).isPresent() && !SyncPolicy.of(turn.config.settings()).strict();
-if (behind && !mayGoOnAlone && turn.duty.side().isEmpty() && RepairProgress.beginCheck(turn, CHECKPOINT_AGAIN)) {
+        // The checkpointer releases the commits that wait for a lost standby, and reloads nothing during an immediate
+        // checkpoint.
+        var mayGoOnAlone = behind
+                && Singing.awaitsFirstWrite(turn).isPresent()
+                && !SyncPolicy.of(turn.config.settings()).strict();
+        if (behind
+                && !mayGoOnAlone
+                && turn.duty.side().isEmpty()
+                && RepairProgress.beginCheck(turn, CHECKPOINT_AGAIN)) {
             turn.serve(new ServerWork.Checkpoint());
         }
     }

@@ -1,6 +1,5 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
@@ -28,6 +27,7 @@ import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -258,8 +258,15 @@ final class ChangeProgress {
         }
         var checkpoint = seen.node(change.from()).word().flatMap(word -> word.outcomeOf(change.operation()));
         if (checkpoint.isEmpty()) {
-// The synchronous set does not change during a switchover.
-if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT) && seen.node(change.from()).word().filter(AgentReport::commitsWait).isPresent() && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, seen, id))) { return abandon(change, "commits wait for a synchronous standby"); }
+            // The synchronous set does not change during a switchover.
+            if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
+                    && seen.node(change.from())
+                            .word()
+                            .filter(AgentReport::commitsWait)
+                            .isPresent()
+                    && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, seen, id))) {
+                return abandon(change, "commits wait for a synchronous standby");
+            }
             var patience = later(change.startedAt(), seen.startedAt()).plus(CHECKPOINT);
             return now.isBefore(patience)
                     ? Reaction.none()

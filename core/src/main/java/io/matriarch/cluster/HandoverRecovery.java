@@ -1,6 +1,5 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.failover.Contact;
@@ -8,6 +7,7 @@ import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.NodeView;
 import io.matriarch.lease.StoredStandbys;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -57,7 +57,8 @@ record HandoverRecovery(DecisionContext context, Handover handover) {
     private List<ClusterEvent> whenStandbysAreLost() {
         var state = context.state();
         var isStuck = handover.problem().isPresent();
-var blocksCommits = (handover.step() == HandoverStep.MANAGE_PRIMARY || (isStuck && handover.step() == HandoverStep.MOVE_STANDBY))
+        var blocksCommits = (handover.step() == HandoverStep.MANAGE_PRIMARY
+                        || (isStuck && handover.step() == HandoverStep.MOVE_STANDBY))
                 && !SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
                 && state.standbys().count(context.members(id -> !isLost(id) && !(isStuck && hasStoppedStreaming(id))))
                         < state.standbys().acknowledgements();
@@ -71,9 +72,17 @@ var blocksCommits = (handover.step() == HandoverStep.MANAGE_PRIMARY || (isStuck 
                 : List.of();
     }
 
-    private boolean hasStoppedStreaming(InstanceId id) { return context.seen().node(id).postgres().filter(server -> server.upstream().filter(PostgresReport.Upstream::streaming).isEmpty()).isPresent(); }
+    private boolean hasStoppedStreaming(InstanceId id) {
+        return context.seen()
+                .node(id)
+                .postgres()
+                .filter(server -> server.upstream()
+                        .filter(PostgresReport.Upstream::streaming)
+                        .isEmpty())
+                .isPresent();
+    }
 
-private Optional<String> whyNotReleased() {
+    private Optional<String> whyNotReleased() {
         var lost = context.members(context::isLost);
         if (!lost.isEmpty()) {
             return Optional.of("the agent of %s is unreachable".formatted(UpgradeMove.names(lost)));
@@ -106,7 +115,8 @@ private Optional<String> whyNotReleased() {
             return resuming(why);
         }
         if (!LostHosts.isPrimarySilent(context)
-                || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty()) || mayLackCommits()) {
+                || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty())
+                || mayLackCommits()) {
             return List.of();
         }
         var suspected = suspected();
@@ -126,12 +136,19 @@ private Optional<String> whyNotReleased() {
     }
 
     /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
-private boolean mayLackCommits() {
-var seen = context.seen();
-var reported = seen.node(primary()).report().flatMap(report -> report.postgres().position());
-return !SyncPolicy.of(context.state().settings()).strict() && context.state().standbys().standbys().stream().flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::position).stream()).noneMatch(position -> reported.filter(position::isAtLeast).isPresent()); }
+    private boolean mayLackCommits() {
+        var seen = context.seen();
+        var reported = seen.node(primary())
+                .report()
+                .flatMap(report -> report.postgres().position());
+        return !SyncPolicy.of(context.state().settings()).strict()
+                && context.state().standbys().standbys().stream()
+                        .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::position).stream())
+                        .noneMatch(
+                                position -> reported.filter(position::isAtLeast).isPresent());
+    }
 
-/** Turns on automatic failover and lets every agent work. The adoption ends once the cluster is healthy. */
+    /** Turns on automatic failover and lets every agent work. The adoption ends once the cluster is healthy. */
     private List<ClusterEvent> resuming(String why) {
         return List.of(
                 progressed(HandoverStep.DROP_SLOTS, Optional.empty(), why + ", so automatic failover begins now"),

@@ -96,8 +96,10 @@ final class AdoptionNotes {
         noteIf(
                 !patroni.dynamic().path("slots").isEmpty(),
                 "Patroni's permanent slots are kept, but one that is dropped is not created again");
-        noteIf(!survey.primary().setting(ClusterSurvey.AWAITED_SLOTS).isEmpty(), "afterwards, list every member's slot in synchronized_standby_slots: each instance leaves out its own");
-var renamed = survey.hosts().stream()
+        noteIf(
+                !survey.primary().setting(ClusterSurvey.AWAITED_SLOTS).isEmpty(),
+                "afterwards, list every member's slot in synchronized_standby_slots: each instance leaves out its own");
+        var renamed = survey.hosts().stream()
                 .filter(host -> host.patroni()
                         .filter(own -> !own.name()
                                 .equals(MemberNames.of(spec.settings()).nameOf(host.instance())))

@@ -22,7 +22,8 @@ final class SyncNotices {
                 (key, what) -> findings.adjusted(primary.get(key).orElseGet(primary::where), key + " " + what);
         var policy = SyncPolicy.of(settings);
         var quorum = settings.rpoBytes() == 0;
-        if (quorum && policy.nodeCount().isEmpty()
+        if (quorum
+                && policy.nodeCount().isEmpty()
                 && instances.stream()
                         .anyMatch(instance -> instance.patroni().syncPriority() > PatroniTags.USUAL_PRIORITY)) {
             notice.accept("sync_priority", "above 1 has no effect without pg_rpo: 0 and pg_sync_node_count");

@@ -93,6 +93,6 @@ class TlsDefaultsTest {
     void invalidValuesAreRefused() {
         assertError(ordersWith("pg_tls: maybe"), "pg_tls is true or false");
         assertError(ordersWith("pg_tls_names: 'db.example.com, no name'"), "pg_tls_names is host names");
-        assertError(ordersWith("pg_upstream_sslmode: verify"), "disable, prefer, require or verify-full");
+        assertError(ordersWith("pg_upstream_sslmode: verify"), "disable, prefer, require, verify-ca or verify-full");
     }
 }

@@ -189,7 +189,7 @@ public final class RestServer implements AutoCloseable {
             return false;
         }
         server.start();
-        requested = Optional.of(address);
+        requested = Optional.of(new InetSocketAddress(address.getAddress(), port()));
         BOUND_AHEAD.set(this);
         return true;
     }

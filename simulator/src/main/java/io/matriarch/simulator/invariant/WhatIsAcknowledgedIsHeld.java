@@ -136,7 +136,11 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         if (event instanceof StandbySetChosen chosen && chosen.standbys().isEmpty()) {
             alone.add(chosen.epoch());
         } else if (event instanceof FailoverStarted started
-                && started.standbys().equals(Optional.of(StandbySet.NONE)) && (started.from().equals(started.to()) || scene.journal().orElseThrow().instances().values().stream().noneMatch(other -> !other.id().equals(started.to()) && Declared.toAcknowledge(other.spec())))) {
+                && started.standbys().equals(Optional.of(StandbySet.NONE))
+                && (started.from().equals(started.to())
+                        || scene.journal().orElseThrow().instances().values().stream()
+                                .noneMatch(other ->
+                                        !other.id().equals(started.to()) && Declared.toAcknowledge(other.spec())))) {
             alone.add(started.epoch());
         }
     }
