@@ -137,7 +137,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             alone.add(chosen.epoch());
         } else if (event instanceof FailoverStarted started
                 && started.standbys().equals(Optional.of(StandbySet.NONE))
-                && (started.from().equals(started.to())
+                && (started.from().equals(Optional.of(started.to()))
                         || scene.journal().orElseThrow().instances().values().stream()
                                 .noneMatch(other ->
                                         !other.id().equals(started.to()) && Declared.toAcknowledge(other.spec())))) {
