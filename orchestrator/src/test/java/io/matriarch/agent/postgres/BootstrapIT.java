@@ -516,7 +516,8 @@ class BootstrapIT {
                 List.of());
         try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
-            assertThat(herd.member(1).query("SELECT DISTINCT datcollate FROM pg_database")).isEqualTo("C");
+            assertThat(herd.member(1).query("SELECT DISTINCT datcollate FROM pg_database"))
+                    .isEqualTo("C");
         }
     }
 
