@@ -11,15 +11,19 @@ public final class Entourage {
 
     /** All that shall run; a program that is not among them is stopped. */
     public static List<Sidecar> of(Situation situation) {
-        return of(situation, false);
+        return of(situation, false, true);
     }
 
-    /** @param preparedStatements whether the installed PgBouncer has {@code max_prepared_statements} */
-    static List<Sidecar> of(Situation situation, boolean preparedStatements) {
+    /**
+     * @param preparedStatements whether the installed PgBouncer has {@code max_prepared_statements}
+     * @param quietFilter whether the installed HAProxy has {@code filter trace quiet}
+     */
+    static List<Sidecar> of(Situation situation, boolean preparedStatements, boolean quietFilter) {
         if (situation.retired()) {
             return List.of();
         }
-        var others = Stream.of(Haproxy.of(situation), PostgresExporter.of(situation), BackupServer.of(situation))
+        var others = Stream.of(
+                        Haproxy.of(situation, quietFilter), PostgresExporter.of(situation), BackupServer.of(situation))
                 .flatMap(Optional::stream);
         return Stream.concat(others, Pgbouncer.of(situation, preparedStatements).stream())
                 .toList();

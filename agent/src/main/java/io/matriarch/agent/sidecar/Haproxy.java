@@ -50,21 +50,27 @@ final class Haproxy {
 
     private final Situation situation;
     private final BalancerSpec balancer;
+    private final boolean quietFilter;
     private final List<String> lines = new ArrayList<>();
 
-    private Haproxy(Situation situation, BalancerSpec balancer) {
+    private Haproxy(Situation situation, BalancerSpec balancer, boolean quietFilter) {
         this.situation = situation;
         this.balancer = balancer;
+        this.quietFilter = quietFilter;
     }
 
     /** Absent where the cluster wants none. */
     static Optional<Sidecar> of(Situation situation) {
-        return situation.config().settings().around().balancer().map(balancer -> of(situation, balancer));
+        return of(situation, true);
     }
 
-    private static Sidecar of(Situation situation, BalancerSpec balancer) {
+    static Optional<Sidecar> of(Situation situation, boolean quietFilter) {
+        return situation.config().settings().around().balancer().map(balancer -> of(situation, balancer, quietFilter));
+    }
+
+    private static Sidecar of(Situation situation, BalancerSpec balancer, boolean quietFilter) {
         var files = new TreeMap<String, String>();
-        var configuration = new Haproxy(situation, balancer).configuration();
+        var configuration = new Haproxy(situation, balancer, quietFilter).configuration();
         var roots = https(situation).map(TlsConfig::trustedPem);
         roots.ifPresent(pem -> files.put(ROOTS, pem));
         // Whoever has taken it over says so.
@@ -244,6 +250,12 @@ final class Haproxy {
                 "balance " + service.balance(),
                 "option httpchk",
                 "option http-keep-alive");
+        if (quietFilter) {
+            // HAProxy 3.0.11 never closes a client that is still being connected when shutdown-sessions hits its
+            // server.
+            // With a data filter it does, and this filter does nothing else.
+            body("filter trace quiet");
+        }
         https(situation).ifPresent(_ -> awaitAgent());
         body(
                 "http-check send meth OPTIONS uri " + check(service),

@@ -33,6 +33,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final Troubles troubles;
     private final Optional<PoolerVersion> pooler;
+    private final Optional<HaproxyVersion> haproxy;
     private Optional<Situation> situation = Optional.empty();
 
     /**
@@ -44,7 +45,9 @@ public final class SidecarKeeper implements AutoCloseable {
         this.account = account;
         this.waiting = waiting;
         this.troubles = troubles;
-        this.pooler = PoolerVersion.installed(new Commands(account, Path.of("/")));
+        var commands = new Commands(account, Path.of("/"));
+        this.pooler = PoolerVersion.installed(commands);
+        this.haproxy = HaproxyVersion.installed(commands);
     }
 
     /** Brings everything in line with what the agent knows now; returns at once. */
@@ -75,7 +78,9 @@ public final class SidecarKeeper implements AutoCloseable {
 
     private List<Sidecar> wanted(Situation now) {
         return Entourage.of(
-                now, pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent());
+                now,
+                pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent(),
+                haproxy.map(HaproxyVersion::hasQuietFilter).orElse(true));
     }
 
     /**

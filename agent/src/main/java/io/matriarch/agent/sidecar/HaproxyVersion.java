@@ -1,0 +1,32 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.postgres.Commands;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** What the installed HAProxy can do. */
+record HaproxyVersion(int major, int minor) {
+
+    private static final Pattern VERSION = Pattern.compile("HA-?Proxy version (\\d{1,3})\\.(\\d{1,3})");
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Empty if none is installed. */
+    static Optional<HaproxyVersion> installed(Commands commands) {
+        return SidecarProcess.find("haproxy")
+                .map(program -> commands.run(List.of(program, "-v"), TIMEOUT))
+                .flatMap(ran -> ran instanceof Commands.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
+    }
+
+    static Optional<HaproxyVersion> parse(String output) {
+        return VERSION.matcher(output)
+                .results()
+                .findFirst()
+                .map(found -> new HaproxyVersion(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))));
+    }
+
+    boolean hasQuietFilter() {
+        return major > 2 || (major == 2 && minor >= 4);
+    }
+}

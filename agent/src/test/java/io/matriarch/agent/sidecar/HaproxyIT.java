@@ -1,0 +1,128 @@
+package io.matriarch.agent.sidecar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.matriarch.agent.postgres.Commands;
+import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.LeaseTimings;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.BalancerSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.ServiceSpec;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class HaproxyIT {
+
+    private static final String ADDRESS = "127.7.6.32";
+    private static final InetSocketAddress SERVICE = new InetSocketAddress(ADDRESS, 16_541);
+    private static final InetSocketAddress SERVER = new InetSocketAddress(ADDRESS, 16_542);
+    private static final int STATS_PORT = 16_543;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Test
+    void closesAClientThatIsStillBeingConnectedWhenItsServerIsMarkedDown(@TempDir Path directory) throws Exception {
+        var situation = situation(directory);
+        var agent = HttpServer.create(
+                new InetSocketAddress(ADDRESS, situation.config().settings().restPort()), 0);
+        agent.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        agent.start();
+        var haproxy = new SidecarProcess(
+                "haproxy", directory, OsAccount.ofThisProcess(), new Waiting(Ticker.system(), Pause.real()));
+        try (var host = new LosableHost(SERVER, SERVER);
+                var client = new Socket()) {
+            host.lose();
+            var sidecar = Haproxy.of(situation).orElseThrow();
+            assertThat(haproxy.prepare(sidecar)).isEmpty();
+            haproxy.start(sidecar);
+            Eventually.within(
+                    TIMEOUT, () -> statistics().lines().anyMatch(line -> line.matches(".*,pg-lost-1,.*,UP,.*")));
+            client.connect(SERVICE);
+            client.getOutputStream().write(new byte[8]);
+            client.setSoTimeout((int) TIMEOUT.toMillis());
+            Eventually.within(TIMEOUT, () -> statistics().contains(",pg-lost-1,0,0,1,"));
+
+            agent.stop(0);
+
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        } finally {
+            agent.stop(0);
+            haproxy.stop();
+        }
+    }
+
+    @Test
+    void leavesTheFilterOutForVersionsThatLackIt(@TempDir Path directory) {
+        assertThat(HaproxyVersion.parse("HA-Proxy version 2.2.9-2+deb11u6").map(HaproxyVersion::hasQuietFilter))
+                .contains(false);
+        assertThat(HaproxyVersion.installed(new Commands(OsAccount.ofThisProcess(), directory))
+                        .map(HaproxyVersion::hasQuietFilter))
+                .contains(true);
+        assertThat(Haproxy.of(situation(directory), false).orElseThrow().files().get("haproxy.cfg"))
+                .doesNotContain("filter");
+    }
+
+    private static String statistics() {
+        try (var page = URI.create("http://%s:%d/;csv".formatted(ADDRESS, STATS_PORT))
+                .toURL()
+                .openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException notYet) {
+            return "";
+        }
+    }
+
+    private static Situation situation(Path directory) {
+        var self = new Member(InstanceId.parse("pg-lost-1"), new NodeAddress(ADDRESS));
+        var service = new ServiceSpec(
+                "default",
+                Optional.empty(),
+                SERVICE.getPort(),
+                SERVER.getPort(),
+                "/primary",
+                ServiceSpec.ALL,
+                Optional.empty(),
+                10,
+                "roundrobin",
+                Optional.empty());
+        var config = new AgentConfig(
+                self.instance(),
+                self.address(),
+                directory.toString(),
+                Optional.empty(),
+                List.of(),
+                new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
+                ClusterSettings.defaults()
+                        .withPeriphery(new Periphery(List.of(service), Optional.of(new BalancerSpec(STATS_PORT)))),
+                List.of(self),
+                new Secret("s"),
+                new Secret("s"),
+                new TreeMap<>());
+        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false);
+    }
+}
