@@ -21,10 +21,27 @@ can_have_postgresql() { # VERSION
 }
 
 postgresql_programs() { # VERSION: prints its bin directory, and installs it if need be
-    installed_postgresql "$1" && return
+    installed_postgresql "$1" || conda_postgresql "$1"
+}
+
+# For tests of upgrades to 18. A later minor release of an older version can dump what an earlier one of 18 cannot restore, as 17.12 does
+# for 18.6. So where 18 is conda-forge's, the older version is too.
+upgrade_programs() { # VERSION
+    if can_have_postgresql 18 && [[ $(postgresql_programs 18) == "$POSTGRESQL_CACHE"/* ]]; then
+        conda_postgresql "$1"
+    else
+        postgresql_programs "$1"
+    fi
+}
+
+conda_postgresql() { # VERSION
+    [ -x "$POSTGRESQL_CACHE/$1/bin/postgres" ] || install_conda_postgresql "$1"
+    echo "$POSTGRESQL_CACHE/$1/bin"
+}
+
+install_conda_postgresql() { # VERSION
     command -v micromamba >/dev/null || die "PostgreSQL $1 is missing: install postgresql-$1, or micromamba to get it from conda-forge"
     say "installing PostgreSQL $1 from conda-forge into $POSTGRESQL_CACHE/$1" >&2
     (umask 022 && micromamba create --quiet --yes --always-copy --prefix "$POSTGRESQL_CACHE/$1" --channel conda-forge "postgresql=$1") >&2 ||
         die "PostgreSQL $1 could not be installed from conda-forge"
-    installed_postgresql "$1"
 }

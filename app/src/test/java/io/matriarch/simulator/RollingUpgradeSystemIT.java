@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Rolling restarts and minor upgrades with clients on port 5433. The hosts share one installation, whose files are replaced under the running
- * servers as a package manager does it. Needs root, PostgreSQL 15 from the distribution, and two older releases of it from conda-forge.
+ * servers as a package manager does it. Needs root, PostgreSQL 15 or 17 from the distribution, and two older releases of it from conda-forge.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -36,8 +36,9 @@ import org.junit.jupiter.api.Timeout;
 @SuppressWarnings("NullAway.Init") // made before all tests
 final class RollingUpgradeSystemIT {
 
-    private static final String OLDER = "15.16";
-    private static final String NEWER = "15.17";
+    private static final boolean HAS_17 = Files.exists(Path.of("/usr/lib/postgresql/17/bin/initdb"));
+    private static final String OLDER = HAS_17 ? "17.9" : "15.16";
+    private static final String NEWER = HAS_17 ? "17.10" : "15.17";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private OperatedLab ops;
@@ -47,8 +48,8 @@ final class RollingUpgradeSystemIT {
     @BeforeAll
     void build() throws Exception {
         assumeTrue(
-                Files.exists(Path.of("/usr/lib/postgresql/15/bin/initdb")),
-                "needs PostgreSQL 15 from the distribution");
+                HAS_17 || Files.exists(Path.of("/usr/lib/postgresql/15/bin/initdb")),
+                "needs PostgreSQL 15 or 17 from the distribution");
         ops = new OperatedLab(new Net("mxru", "10.97.51"));
         cluster = ops.cluster;
         prefix = OperatedLab.FILES.root().resolve("postgresql");

@@ -62,10 +62,10 @@ public final class UpgradeBinaries implements AutoCloseable {
         }
     }
 
-    /** Where scripts/postgresql-versions.sh looks. */
+    /** See upgrade_programs in scripts/postgresql-versions.sh. */
     private static Path installed(int major) {
         var cache = System.getenv().getOrDefault("MATRIARCH_POSTGRESQL_CACHE", "/var/tmp/matriarch-postgresql-0");
-        return Stream.of("/usr/lib/postgresql/", "/usr/pgsql-", cache + "/")
+        return Stream.of(cache + "/", "/usr/lib/postgresql/", "/usr/pgsql-")
                 .map(prefix -> Path.of(prefix + major))
                 .filter(home -> Files.isExecutable(home.resolve("bin/pg_upgrade")))
                 .findFirst()

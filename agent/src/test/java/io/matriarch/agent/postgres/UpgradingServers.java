@@ -50,13 +50,13 @@ final class UpgradingServers implements AutoCloseable {
         standby = herd.member(2);
     }
 
-    /** Where scripts/postgresql-versions.sh looks. Without that version the test is skipped. */
+    /** See upgrade_programs in scripts/postgresql-versions.sh. Without that version the test is skipped. */
     static Path bin(int major) throws IOException {
         var cache = System.getenv()
                 .getOrDefault(
                         "MATRIARCH_POSTGRESQL_CACHE",
                         "/var/tmp/matriarch-postgresql-" + Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-        var found = Stream.of("/usr/lib/postgresql/", "/usr/pgsql-", cache + "/")
+        var found = Stream.of(cache + "/", "/usr/lib/postgresql/", "/usr/pgsql-")
                 .map(prefix -> Path.of(prefix + major, "bin"))
                 .filter(bin -> Files.isExecutable(bin.resolve("pg_upgrade")))
                 .findFirst();
