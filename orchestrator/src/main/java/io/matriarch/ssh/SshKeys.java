@@ -2,6 +2,7 @@ package io.matriarch.ssh;
 
 import com.hierynomus.sshj.userauth.agent.AgentProxy;
 import com.hierynomus.sshj.userauth.agent.UnixSocketAgentConnection;
+import com.hierynomus.sshj.userauth.certificate.Certificate;
 import io.matriarch.protocol.agent.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -112,7 +113,9 @@ public final class SshKeys {
         return KeyType.fromKey(key) + " " + Base64.getEncoder().encodeToString(blob(key));
     }
 
-    static String fingerprint(PublicKey key) {
+    /** As {@code ssh-keygen -l} prints it, which for a certificate is that of its key. */
+    static String fingerprint(PublicKey shown) {
+        var key = shown instanceof Certificate<?> certificate ? certificate.getKey() : shown;
         try {
             var digest = MessageDigest.getInstance("SHA-256").digest(blob(key));
             return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);

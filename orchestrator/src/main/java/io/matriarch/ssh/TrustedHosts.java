@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import net.schmizz.sshj.common.KeyType;
-import net.schmizz.sshj.common.SecurityUtils;
 import net.schmizz.sshj.transport.verification.HostKeyVerifier;
 import net.schmizz.sshj.transport.verification.OpenSSHKnownHosts;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +94,7 @@ final class TrustedHosts implements HostKeyVerifier {
                         host,
                         port,
                         KeyType.fromKey(key),
-                        SecurityUtils.getFingerprint(key),
+                        SshKeys.fingerprint(key),
                         recorded ? "not the one recorded" : "not recorded",
                         file));
         return false;

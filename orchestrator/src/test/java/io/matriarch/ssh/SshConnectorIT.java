@@ -92,7 +92,9 @@ class SshConnectorIT {
         sshd.changeHostKey();
         var lost = open(FIRST).lost();
         assertThat(lost.reach()).isEqualTo(Reach.REFUSED);
-        assertThat(lost.why()).contains("not the one recorded in " + sshd.knownHostsFile());
+        assertThat(lost.why())
+                .contains("not the one recorded in " + sshd.knownHostsFile())
+                .containsPattern(" SHA256:[A-Za-z0-9+/]{43}\\)");
     }
 
     @Test
