@@ -92,6 +92,14 @@ groups:
           summary: "A failover of {{ $labels.cls }} would not restore writes promptly"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
 
+      - alert: HostHasCondition
+        expr: max by (cls) (matriarch_risk_findings{about="condition"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A login, service or sidecar of {{ $labels.cls }} is failing"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
       - alert: FailoverWouldLoseSlots
         expr: max by (cls) (matriarch_risk_findings{about="slots"}) > 0
         for: 15m

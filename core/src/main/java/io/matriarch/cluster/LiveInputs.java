@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
@@ -9,6 +10,7 @@ import io.matriarch.protocol.evidence.Observed;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a cluster's actor would decide on now, for forecasts and dry runs outside of it.
@@ -16,12 +18,24 @@ import java.util.Optional;
  * @param at by the actor's clock
  * @param replication the primary's {@code pg_stat_replication}, from the same moment as its WAL position
  * @param refusal why the actor would take no command that changes the primary, whatever the policy says
+ * @param conditions what reachable agents report as wrong around PostgreSQL, each beginning with the instance
  */
 public record LiveInputs(
-        Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
+        Instant at,
+        Observed observed,
+        List<PostgresReport.StandbyLink> replication,
+        Optional<Refusal> refusal,
+        List<String> conditions) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
+        conditions = List.copyOf(conditions);
+    }
+
+    /** Without conditions. */
+    public LiveInputs(
+            Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
+        this(at, observed, replication, refusal, List.of());
     }
 
     /** Those of a cluster with that state and those observations. */
@@ -33,6 +47,16 @@ public record LiveInputs(
                         .flatMap(leader -> seen.node(leader.instance()).postgres())
                         .map(PostgresReport::standbys)
                         .orElse(List.of()),
-                refusal);
+                refusal,
+                state.instances().keySet().stream()
+                        .flatMap(id -> seen.node(id).word().stream())
+                        .flatMap(LiveInputs::conditionsOf)
+                        .toList());
+    }
+
+    private static Stream<String> conditionsOf(AgentReport report) {
+        return report.troubles().stream()
+                .filter(text -> !text.startsWith(AgentReport.ADVICE) && !text.equals(AgentReport.HANDS_OFF))
+                .map(text -> report.instance() + ": " + text);
     }
 }

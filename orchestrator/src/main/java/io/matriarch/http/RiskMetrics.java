@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class RiskMetrics {
 
     private static final List<String> SUBJECTS =
-            List.of("failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages");
+            List.of("failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages", "condition");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -79,6 +79,7 @@ final class RiskMetrics {
             case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
             case "no-standby-in-other-zone" -> "zones";
             case "slots-not-ready" -> "slots";
+            case "condition" -> "condition";
             case "backup-old", "no-backup", "archive-failing", "archive-behind", "backup-damaged" -> "backup";
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
