@@ -25,6 +25,8 @@ final class LeaseKeeping {
     /** A call that has not come back by then never will; its shell bounds it to far less. */
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
+    private static final Duration FIRST_CONTACT = Duration.ofSeconds(30);
+
     private LeaseKeeping() {}
 
     /** A1: a server that may write does not outlive its authority. Also ends what has to be ended for other reasons. */
@@ -282,7 +284,9 @@ final class LeaseKeeping {
                         turn.in(STALE_RETRY));
             }
             case Acquisition.Unknown(var why, var lease) -> {
-                turn.holding = turn.holding.refused("etcd is unreachable: " + why, turn.in(UNKNOWN_RETRY));
+                turn.holding = turn.holding.refused(
+                        isFirstContact(turn) ? "connecting to etcd" : "etcd is unreachable: " + why,
+                        turn.in(UNKNOWN_RETRY));
                 lease.ifPresent(perhaps -> turn.holding = turn.holding.unanswered(perhaps));
             }
         }
@@ -399,5 +403,12 @@ final class LeaseKeeping {
     /** The lease that may be shown as ours. */
     static Optional<LeaseHandle> valid(Turn turn) {
         return turn.holding.isValidAt(turn.now) ? turn.holding.handle() : Optional.empty();
+    }
+
+    /** The first calls of a new JVM take longer than a lease call may. */
+    private static boolean isFirstContact(Turn turn) {
+        return turn.pledge.assignment().orElse(null) instanceof Lead goal
+                && goal.mayInitialize()
+                && !turn.hasCome(turn.server.sinceNanos() + FIRST_CONTACT.toNanos());
     }
 }

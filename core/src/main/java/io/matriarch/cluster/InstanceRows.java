@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.ClusterView.Row;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
@@ -10,6 +11,7 @@ import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -19,6 +21,7 @@ import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -109,7 +112,7 @@ final class InstanceRows {
                                                 .pageDamage()
                                                 .map(found -> "damaged pages: " + found.what())
                                                 .orElse(""),
-                                        note(node).orElseGet(() -> calling(state, instance)))
+                                        note(node, isBeingBuilt(state, node)).orElseGet(() -> calling(state, instance)))
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
@@ -203,10 +206,26 @@ final class InstanceRows {
         return end.flatMap(lsn -> node.position().map(lsn::bytesAheadOf));
     }
 
-    private static Optional<String> note(NodeView node) {
+    /** Whether a new cluster has had no standby until a moment ago. That none could take over is no news then. */
+    private static boolean isBeingBuilt(ClusterState state, NodeView node) {
+        var lately = node.reportedAt()
+                .map(at -> at.minus(Timings.of(state.settings()).tolerance()))
+                .orElse(Instant.MAX);
+        return state.epoch().value() <= 1
+                && state.instances().values().stream()
+                        .filter(other -> !state.isLedBy(other.id()))
+                        .allMatch(other -> other.membership() == Membership.EXPECTED
+                                || (other.membership() == Membership.JOINED
+                                        && other.since().isAfter(lately)));
+    }
+
+    private static Optional<String> note(NodeView node, boolean beingBuilt) {
         var activity = node.report().flatMap(AgentReport::activity).map(InstanceRows::describe);
         var ailment = storage(node)
-                .or(() -> node.report().flatMap(AgentReport::ailment).map(AgentReport.Ailment::words));
+                .or(() -> node.report()
+                        .flatMap(AgentReport::ailment)
+                        .filter(found -> !beingBuilt || found != AgentReport.Ailment.LAG_ON_RECORD)
+                        .map(AgentReport.Ailment::words));
         var error = node.postgres()
                 .filter(server -> server.state() == PostgresReport.ServerState.UNKNOWN
                         || server.state() == PostgresReport.ServerState.STARTING)

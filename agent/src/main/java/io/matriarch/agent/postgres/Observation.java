@@ -92,7 +92,8 @@ public final class Observation {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(left.size() + " processes are still running without a postmaster"));
+                Optional.of((left.size() == 1 ? "1 process is" : left.size() + " processes are")
+                        + " still running without a postmaster"));
     }
 
     private static PostgresReport report(
