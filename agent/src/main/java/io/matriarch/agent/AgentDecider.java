@@ -66,6 +66,8 @@ public final class AgentDecider {
             case Input.ChannelClosed(var channel) -> Orders.closed(turn, channel);
             case Input.Received(var channel, var message) -> Orders.take(turn, channel, message);
             case Input.PostmasterExited() -> ServerNews.exited(turn);
+            case Input.ExitExplained(var cause) -> ServerNews.explained(turn, cause);
+            case Input.LoginsFail failure -> ServerNews.loginsFail(turn, failure);
             case Input.Observed observed -> Reporting.observed(turn, observed);
             case Input.Sung sung -> Singing.sung(turn, sung);
             case Input.Probed probed -> PrimaryProbe.ended(turn, probed);

@@ -24,8 +24,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class AgentLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
+    private static final long EXIT_CAUSE_MILLIS = 100;
     private static final Duration LOOK_PATIENCE = Duration.ofSeconds(1);
     /** Somebody waits for the answer. */
     private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(4);
@@ -87,7 +91,7 @@ final class AgentLoop {
         this.outlets = outlets;
         this.ticker = ticker;
         worker = new ServerWorker(outlets.server());
-        outlets.server().onExit(() -> inputs.add(new Input.PostmasterExited()));
+        outlets.server().onExit(this::exited);
     }
 
     static BlockingQueue<Input> queue() {
@@ -381,5 +385,20 @@ final class AgentLoop {
         if (!line.equals(before.map(AgentStory::of).orElse(""))) {
             LOG.info("{}", line);
         }
+    }
+
+    /** The cause goes first, so that the failover can name it, but a slow disk may not delay the news. */
+    private void exited() {
+        var cause = CompletableFuture.supplyAsync(outlets.server()::exitCause, Thread::startVirtualThread);
+        try {
+            cause.get(EXIT_CAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                    .map(Input.ExitExplained::new)
+                    .ifPresent(inputs::add);
+        } catch (ExecutionException | TimeoutException unknown) {
+            LOG.debug("cannot read the cause of the exit from the server log", unknown);
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+        inputs.add(new Input.PostmasterExited());
     }
 }

@@ -23,6 +23,7 @@ import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -117,6 +118,12 @@ final class AgentProcess {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
+                var logins = new LoginWatch(
+                        config,
+                        Objects.requireNonNull(walDirectory.getParent()),
+                        ticker,
+                        around.troubles(),
+                        inputs::add);
                 var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
                 var control = ControlServer.start(socket, welcome(), input -> {
                     configureAhead(input, port);
@@ -150,6 +157,7 @@ final class AgentProcess {
                         admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
                         around.consider(state, ticker.nanos());
                         upgrades.consider(state);
+                        logins.consider(state);
                         integrity.ifPresent(link -> link.consider(state));
                     },
                     own -> decider.ifPresent(thread -> thread.reported(own)));

@@ -28,6 +28,12 @@ public sealed interface Input {
     /** The postmaster has ended, and no other had been started by then; why is for the next observation to say. */
     record PostmasterExited() implements Input {}
 
+    /** What PostgreSQL has logged as the cause of that. */
+    record ExitExplained(String cause) implements Input {}
+
+    /** The server that came up at {@code sinceNanos} has accepted no login for too long, for a reason of its own. */
+    record LoginsFail(long sinceNanos, String cause) implements Input {}
+
     /** A look at the server, begun after the action was ordered. */
     record Observed(long id, PostgresReport report) implements Input {}
 

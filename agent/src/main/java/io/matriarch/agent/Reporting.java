@@ -351,7 +351,10 @@ final class Reporting {
 
     private static PostgresReport postgres(Turn turn) {
         var server = turn.server;
-        return server.isUp() ? running(turn, server.seen()) : stopped(turn, stateOfStopped(turn));
+        var report = server.isUp() ? running(turn, server.seen()) : stopped(turn, stateOfStopped(turn));
+        return server.crashed()
+                ? server.crashCause().map(report::crashedBecause).orElse(report)
+                : report;
     }
 
     private static PostgresReport running(Turn turn, PostgresReport seen) {

@@ -41,6 +41,26 @@ final class ServerNews {
         }
     }
 
+    static void explained(Turn turn, String cause) {
+        turn.server = turn.server.with(d -> d.crashCause = Optional.of(d.crashCause.orElse(cause)));
+    }
+
+    /** Such a server is killed and counts as crashed; but not a primary that could be neither started again nor replaced without etcd. */
+    static void loginsFail(Turn turn, Input.LoginsFail failure) {
+        if (failure.sinceNanos() == turn.server.sinceNanos()
+                && LoginWatch.shouldAcceptLogins(turn.server, turn.duty)
+                && !turn.config.paused().orElse(false)
+                && !turn.config.keepsHandsOff()
+                && (!turn.isToLead() || LeaseKeeping.valid(turn).isPresent())) {
+            turn.server = turn.server.with(d -> {
+                d.doomed = true;
+                d.crashed = true;
+                d.crashCause = Optional.of("its agent killed it because " + failure.cause());
+                d.seen = d.seen.failed(failure.cause());
+            });
+        }
+    }
+
     static void observed(Turn turn, PostgresReport report) {
         var hadNoRoom = hasNoRoom(turn);
         switch (turn.server.presence()) {
@@ -88,7 +108,11 @@ final class ServerNews {
     private static void observedUp(Turn turn, PostgresReport report) {
         // A postmaster that has left processes behind is neither gone nor there.
         var gone = isGone(report) || (turn.server.exitHeard() && report.state() == ServerState.UNKNOWN);
-        if (gone && (turn.duty.isStarting() || turn.duty.isStopping())) {
+        // Without a role the report is of processes without a postmaster, which every start has for a moment.
+        var launching = turn.duty.isStarting()
+                && report.state() == ServerState.UNKNOWN
+                && report.role().isEmpty();
+        if (launching || (gone && (turn.duty.isStarting() || turn.duty.isStopping()))) {
             return;
         }
         if (streams(turn.server.seen()) && !streams(report)) {

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * @param doomed whether it has to be killed before anything else: it ended by itself and may have left processes, or it could
  *     not be stopped
  * @param crashed whether it last ended by itself
+ * @param crashCause why, if that is known
  * @param exitHeard whether a postmaster was said to have ended, since the last look
  * @param endWanted whether it last ran as primary: then the end of its WAL decides what happens next
  * @param endSought whether that was looked for since it stopped
@@ -46,6 +47,7 @@ record ServerView(
         boolean mayWrite,
         boolean doomed,
         boolean crashed,
+        Optional<String> crashCause,
         boolean exitHeard,
         boolean endWanted,
         boolean endSought,
@@ -85,6 +87,7 @@ record ServerView(
                 true,
                 false,
                 false,
+                Optional.empty(),
                 false,
                 false,
                 false,
@@ -135,6 +138,7 @@ record ServerView(
             d.mayWrite = writes;
             d.doomed = false;
             d.crashed = false;
+            d.crashCause = Optional.empty();
             d.exitHeard = false;
             d.endWanted = false;
             d.endSought = false;
@@ -186,6 +190,7 @@ record ServerView(
         boolean mayWrite;
         boolean doomed;
         boolean crashed;
+        Optional<String> crashCause;
         boolean exitHeard;
         boolean endWanted;
         boolean endSought;
@@ -214,6 +219,7 @@ record ServerView(
             mayWrite = view.mayWrite;
             doomed = view.doomed;
             crashed = view.crashed;
+            crashCause = view.crashCause;
             exitHeard = view.exitHeard;
             endWanted = view.endWanted;
             endSought = view.endSought;
@@ -244,6 +250,7 @@ record ServerView(
                     mayWrite,
                     doomed,
                     crashed,
+                    crashCause,
                     exitHeard,
                     endWanted,
                     endSought,

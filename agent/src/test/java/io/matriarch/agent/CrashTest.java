@@ -11,6 +11,7 @@ import io.matriarch.protocol.agent.ToAgent.Work;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** PostgreSQL ends by itself under a live agent. */
@@ -213,5 +214,43 @@ class CrashTest {
         var world = leader();
         world.postmasterDies();
         assertThat(world.works()).containsExactly("Kill");
+    }
+
+    @Test
+    void namesTheProcessThatWasKilled() {
+        var world = leader();
+        world.step(new Input.ExitExplained("server process (PID 7) was terminated by signal 9: Killed"));
+        world.postmasterDies().runs(Duration.ofMillis(15));
+        assertThat(world.postgres().crashCause()).contains("server process (PID 7) was terminated by signal 9: Killed");
+        world.runs(Duration.ofSeconds(5)).postmasterDies().runs(Duration.ofMillis(15));
+        assertThat(world.postgres().crashCause()).isEmpty();
+    }
+
+    @Test
+    void killsAndRestartsAServerThatAcceptsNoLogins() {
+        for (var world : List.of(leader(), standby())) {
+            var failure = loginsFail(world);
+            world.step(failure);
+            assertThat(world.postgres().crashCause()).contains("its agent killed it because it is frozen");
+            world.runs(Duration.ofSeconds(5));
+            assertThat(world.works()).containsOnlyOnce("Kill");
+            assertThat(world.postgres().state()).isEqualTo(ServerState.RUNNING);
+
+            world.step(failure);
+            assertThat(world.runs(Duration.ofSeconds(1)).works())
+                    .as("the news was of the former server")
+                    .containsOnlyOnce("Kill");
+        }
+    }
+
+    @Test
+    void killsForLoginsInNoPausedCluster() {
+        var world = leader().told(new ToAgent.Configure(AgentWorld.paused())).settles();
+        world.step(loginsFail(world));
+        assertThat(world.runs(Duration.ofSeconds(1)).works()).doesNotContain("Kill");
+    }
+
+    private static Input loginsFail(AgentWorld world) {
+        return new Input.LoginsFail(world.step(new Input.Tick()).next().server().sinceNanos(), "it is frozen");
     }
 }

@@ -52,7 +52,7 @@ public final class FailoverDecision {
                 : "%s is fenced because enough synchronous standbys have detached, and the candidate has every acknowledged commit";
         var choice = new Assessment.Promote(
                 candidate,
-                reason.formatted(change.from()),
+                LeaderEvidence.withCause(reason.formatted(change.from()), seen.node(change.from())),
                 pledged.evidence(now),
                 pledged.verdicts(candidate),
                 Optional.of(pledged.standbysOf(candidate)),

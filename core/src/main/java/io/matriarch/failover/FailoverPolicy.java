@@ -47,7 +47,10 @@ public final class FailoverPolicy {
                 || state.leader().isEmpty()) {
             return new Assessment.Nothing();
         }
-        return new FailoverPolicy(state, state.leader().get(), seen, Timings.of(state.settings()), now).assess();
+        var leader = state.leader().get();
+        return LeaderEvidence.withCause(
+                new FailoverPolicy(state, leader, seen, Timings.of(state.settings()), now).assess(),
+                seen.node(leader.instance()));
     }
 
     private Assessment assess() {

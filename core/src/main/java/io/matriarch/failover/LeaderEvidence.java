@@ -1,6 +1,7 @@
 package io.matriarch.failover;
 
 import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.evidence.Evidence;
 import java.time.Duration;
@@ -38,6 +39,33 @@ final class LeaderEvidence {
             case LeaderKey.Held held -> new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now);
             case LeaderKey.Absent absent -> new Evidence.LeaderKeyAbsent(absent.revision(), now);
             case LeaderKey.Unknown u -> new Evidence.LeaderKeyUnknown(Duration.between(seen.keySince(), now), now);
+        };
+    }
+
+    /** {@code reason}, and why the primary has crashed if its agent knows. */
+    static String withCause(String reason, NodeView primary) {
+        return primary.postgres()
+                .flatMap(PostgresReport::crashCause)
+                .filter(cause -> !reason.contains(cause))
+                .map(cause -> reason + "; the primary ended: " + cause)
+                .orElse(reason);
+    }
+
+    static Assessment withCause(Assessment assessment, NodeView primary) {
+        return switch (assessment) {
+            case Assessment.Promote a ->
+                new Assessment.Promote(
+                        a.candidate(),
+                        withCause(a.reason(), primary),
+                        a.evidence(),
+                        a.candidates(),
+                        a.standbys(),
+                        a.revokedAt());
+            case Assessment.Revoke a ->
+                new Assessment.Revoke(a.standbys(), withCause(a.reason(), primary), a.evidence());
+            case Assessment.RestartLeader a ->
+                new Assessment.RestartLeader(withCause(a.reason(), primary), a.evidence(), a.candidates());
+            case Assessment.Nothing _, Assessment.Wait _, Assessment.Refuse _ -> assessment;
         };
     }
 }

@@ -107,7 +107,9 @@ public final class RecordedObservations {
                 server.position(),
                 server.replayed(),
                 server.upstream(),
-                server.failure().filter(_ -> leads && !server.isStopped()),
+                server.failure()
+                        .filter(_ -> leads
+                                && (!server.isStopped() || server.crashCause().isPresent())),
                 server.supplies().room(),
                 report.ailment(),
                 report.appeal().filter(appeal -> !appeal.withdrawn()).map(Appeal::leader),

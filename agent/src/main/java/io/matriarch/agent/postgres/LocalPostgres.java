@@ -511,6 +511,11 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     @Override
+    public Optional<String> exitCause() {
+        return endedOnPurpose ? Optional.empty() : log.killedProcess();
+    }
+
+    @Override
     public Optional<Lsn> endOfWal() {
         return wal.end();
     }

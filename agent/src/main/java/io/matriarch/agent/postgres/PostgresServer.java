@@ -147,6 +147,11 @@ public interface PostgresServer extends AutoCloseable {
     /** Called, from any thread, when the postmaster ends by itself or otherwise; before another is started, or not at all. */
     void onExit(Runnable listener);
 
+    /** Which of its processes has ended the server, by its log. */
+    default Optional<String> exitCause() {
+        return Optional.empty();
+    }
+
     /** The end of the last valid WAL record on disk of a stopped server; empty when it cannot be told. */
     Optional<Lsn> endOfWal();
 

@@ -39,6 +39,11 @@ public final class ServerLog {
     /** These do not end a server. */
     private static final Pattern OF_THE_RECEIVER = Pattern.compile("primary server|WAL stream|walreceiver");
 
+    private static final String BY_SIGNAL = ") was terminated by signal ";
+    /** Without the detail that follows it, which quotes a user's statement. */
+    private static final Pattern KILLED = Pattern.compile(
+            "[A-Za-z][A-Za-z ]{0,40}(?:\"[\\w ]{1,64}\" )?\\(PID \\d{1,10}\\) was terminated by signal \\d{1,2}(?:: [A-Za-z ]{1,40})?");
+
     private static final String QUOTED = "FATAL: ";
 
     private final Path data;
@@ -88,6 +93,18 @@ public final class ServerLog {
                 .findFirst()
                 .map(report::quoting)
                 .orElse(report);
+    }
+
+    Optional<String> killedProcess() {
+        for (var file : files().toList()) {
+            var text = tail(file);
+            var at = text.lastIndexOf(BY_SIGNAL);
+            var line = KILLED.matcher(text);
+            if (at >= 0 && line.find(text.lastIndexOf('\n', at) + 1)) {
+                return Optional.of(line.group());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether the failure in a report is an error from PostgreSQL's log. */

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import javax.net.SocketFactory;
 
 /** The JDBC driver's {@code socketFactory} for a Unix domain socket, whose path is its {@code socketFactoryArg}. */
@@ -37,5 +38,10 @@ public final class UnixSocketFactory extends SocketFactory {
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) throws IOException {
         return createSocket();
+    }
+
+    /** The socket of a server that was told to create it in {@code directory}. */
+    public static Path socketIn(Path directory, int port) {
+        return ServerFiles.socket(directory, port);
     }
 }

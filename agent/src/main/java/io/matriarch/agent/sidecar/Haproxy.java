@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 final class Haproxy {
 
-    private static final String ADMIN_SOCKET = "admin.sock";
+    static final String ADMIN_SOCKET = "admin.sock";
     private static final String MASTER_SOCKET = "master.sock";
     private static final String STATE_FILE = "servers.state";
     private static final String ROOTS = "root.crt";
@@ -182,7 +182,7 @@ final class Haproxy {
         return leaderPort(situation, service).orElse(service.destinationPort());
     }
 
-    private static String name(Situation situation, ServiceSpec service) {
+    static String name(Situation situation, ServiceSpec service) {
         return "%s-%s".formatted(situation.config().instance().cluster(), service.suffix());
     }
 

@@ -58,6 +58,8 @@ public final class SidecarKeeper implements AutoCloseable {
         }
         if (situation.isEmpty()) {
             leftBehind().forEach(this::worker);
+            var probe = new ServiceProbe(directory, waiting);
+            threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
         }
         situation = Optional.of(next);
         var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
@@ -69,6 +71,10 @@ public final class SidecarKeeper implements AutoCloseable {
             worker.suspend(next.config().keepsHandsOff());
             worker.want(Optional.ofNullable(wanted.get(name)));
         });
+    }
+
+    private synchronized Situation current() {
+        return situation.orElseThrow();
     }
 
     /** Whether {@link #consider} has been called. */

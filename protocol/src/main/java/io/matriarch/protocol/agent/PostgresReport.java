@@ -39,6 +39,8 @@ public record PostgresReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Replay> replay,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined) {
 
+    private static final String CRASHED_BECAUSE = "PostgreSQL exited unexpectedly; ";
+
     public PostgresReport {
         standbys = List.copyOf(standbys);
     }
@@ -225,6 +227,17 @@ public record PostgresReport(
     /** Users' replication slots, as far as it tells. */
     public SlotReport userSlots() {
         return parameters.flatMap(ParameterReport::slots).orElse(SlotReport.NONE);
+    }
+
+    /** The same of a server that has crashed for that reason. */
+    public PostgresReport crashedBecause(String cause) {
+        return quoting(CRASHED_BECAUSE + cause);
+    }
+
+    /** See {@link #crashedBecause}. */
+    public Optional<String> crashCause() {
+        return failure.filter(text -> text.startsWith(CRASHED_BECAUSE))
+                .map(text -> text.substring(CRASHED_BECAUSE.length()));
     }
 
     /** The same with PostgreSQL's own error. */

@@ -1,0 +1,58 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.login.internal.LoginProbe;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Connects the {@link LoginProbe} to the agent's loop. */
+final class LoginWatch implements AutoCloseable {
+
+    private final LoginProbe probe;
+    private final Thread thread;
+
+    LoginWatch(AgentConfig config, Path data, Ticker ticker, Troubles troubles, Consumer<Input> inputs) {
+        var usual = Home.below(Path.of(config.baseDirectory()), config.instance(), List.of());
+        var home = new Home(usual.directory(), data, usual.sockets(), usual.logs(), usual.quarantine(), List.of());
+        probe = new LoginProbe(home, ticker, troubles::tell);
+        thread = Thread.ofVirtual()
+                .name("login probe")
+                .start(() -> probe.run(
+                        Pause.real(),
+                        (server, cause) -> inputs.accept(new Input.LoginsFail(server.sinceNanos(), cause))));
+    }
+
+    /** Called after each step of the agent. */
+    void consider(AgentState state) {
+        var server = state.server();
+        if (shouldAcceptLogins(server, state.duty()) && !state.config().keepsHandsOff()) {
+            var applied = server.seen().isWritable()
+                    && server.converged()
+                    && state.duty().isIdle()
+                    && !state.duty().reconfigure();
+            probe.watch(new LoginProbe.Server(state.config(), server.sinceNanos(), applied));
+        } else {
+            probe.suspend();
+        }
+    }
+
+    static boolean shouldAcceptLogins(ServerView server, AgentState.Duty duty) {
+        var state = server.seen().state();
+        return server.isUp()
+                && !server.doomed()
+                && !duty.isStarting()
+                && !duty.isStopping()
+                && (state == ServerState.RUNNING || state == ServerState.UNKNOWN);
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,222 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.login.internal.Login;
+import io.matriarch.agent.login.internal.LoginProbe;
+import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.PoolerSpec;
+import io.matriarch.protocol.spec.ServiceSpec;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.service.ServiceMembers;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the services of this host that lead nowhere, by HAProxy's checks and by a login through one port after the other. For one thread. */
+final class ServiceProbe {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceProbe.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration WHILE_REPORTED = Duration.ofSeconds(1);
+    private static final int STATUS_COLUMN = 17;
+
+    private final Path directory;
+    private final Waiting waiting;
+    /** From when each failing service is reported; a change of primary is over before that. */
+    private final Map<String, Deadline> failing = new TreeMap<>();
+
+    private final Map<String, String> failedLogins = new TreeMap<>();
+    private Deadline nextLogin;
+    private int turn;
+
+    ServiceProbe(Path directory, Waiting waiting) {
+        this.directory = directory;
+        this.waiting = waiting;
+        this.nextLogin = waiting.deadline(Duration.ZERO);
+    }
+
+    /** Until the thread is interrupted. */
+    void run(Supplier<Situation> situation, Troubles troubles) {
+        try {
+            var problem = Optional.<String>empty();
+            while (true) {
+                waiting.pause()
+                        .pause(
+                                problem.isPresent()
+                                        ? WHILE_REPORTED
+                                        : LoginProbe.interval(
+                                                situation.get().config().settings()));
+                try {
+                    problem = round(situation.get());
+                    troubles.tell("the service probe", problem);
+                } catch (RuntimeException bug) {
+                    LOG.error("the service probe has failed", bug);
+                }
+            }
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<String> round(Situation now) {
+        var problems = new TreeMap<String, String>();
+        var settings = now.config().settings();
+        if (settings.around().balancer().isPresent()
+                && now.leader().isPresent()
+                && !now.retired()
+                && !now.config().keepsHandsOff()) {
+            try {
+                examine(now, problems);
+            } catch (IOException down) {
+                LOG.debug("HAProxy does not answer, which its worker reports: {}", down.getMessage());
+            }
+        }
+        failing.keySet().retainAll(problems.keySet());
+        failedLogins.keySet().retainAll(problems.keySet());
+        return problems.entrySet().stream()
+                .filter(problem -> failing.computeIfAbsent(
+                                problem.getKey(), _ -> waiting.deadline(LoginProbe.interval(settings)))
+                        .hasPassed())
+                .map(Map.Entry::getValue)
+                .reduce("%s; %s"::formatted);
+    }
+
+    private void examine(Situation now, Map<String, String> problems) throws IOException {
+        var config = now.config();
+        var rows = SidecarProcess.ask(directory.resolve("haproxy").resolve(Haproxy.ADMIN_SOCKET), "show stat -1 4 -1")
+                .lines()
+                .map(line -> line.split(",", STATUS_COLUMN + 2))
+                .filter(row -> row.length > STATUS_COLUMN)
+                .toList();
+        var services = config.settings().around().services();
+        var logsIn = nextLogin.hasPassed();
+        if (logsIn) {
+            nextLogin = waiting.deadline(LoginProbe.interval(config.settings()));
+            turn = turn + 1 < services.size() ? turn + 1 : 0;
+        }
+        for (var service : services) {
+            var name = Haproxy.name(now, service);
+            var servers = rows.stream().filter(row -> row[0].equals(name)).toList();
+            var up = servers.stream()
+                    .filter(row -> row[STATUS_COLUMN].startsWith("UP"))
+                    .map(row -> row[1])
+                    .toList();
+            if (up.isEmpty()) {
+                failedLogins.remove(name);
+            } else if (logsIn && (service.equals(services.get(turn)) || failedLogins.containsKey(name))) {
+                logIn(config, service, up)
+                        .ifPresentOrElse(why -> failedLogins.put(name, why), () -> failedLogins.remove(name));
+            }
+            var problem = up.isEmpty()
+                    ? whyWithoutServer(config, service, servers.isEmpty())
+                    : Optional.ofNullable(failedLogins.get(name));
+            problem.ifPresent(why -> problems.put(
+                    name, "service %s (port %d) leads nowhere: %s".formatted(service.suffix(), service.port(), why)));
+        }
+    }
+
+    /** Empty where that is by design: a standby cluster has no primary, and a single instance no member for the default offline service. */
+    private static Optional<String> whyWithoutServer(AgentConfig config, ServiceSpec service, boolean selectsNone) {
+        if (selectsNone) {
+            return Optional.of("its selector matches no member")
+                    .filter(_ -> !service.suffix().equals("offline"));
+        }
+        return Optional.of("no member passes its check " + service.check())
+                .filter(_ -> config.settings().inside().upstream().isEmpty()
+                        || !ServiceMembers.ASKS_WHO_LEADS.contains(service.check()));
+    }
+
+    private Optional<String> logIn(AgentConfig config, ServiceSpec service, List<String> up) {
+        var settings = config.settings();
+        var pooler = settings.around().pooler().filter(spec -> spec.port() == service.destinationPort());
+        var user = pooler.isPresent()
+                ? pooler.get().users().stream()
+                        .map(PoolerSpec.PooledUser::name)
+                        .filter(config.rolePasswords()::containsKey)
+                        .findFirst()
+                : Optional.of(settings.inside().replicationRole())
+                        .filter(_ -> service.destinationPort() == settings.port());
+        var address = localAddress(config, service);
+        if (user.isEmpty() || address.isEmpty()) {
+            return connect(config, service, up);
+        }
+        var encrypts = config.tls().isPresent()
+                || settings.declared(NamedSetting.REPLICATION_SSLMODE).isPresent()
+                || pooler.flatMap(PoolerSpec::encryption).isPresent();
+        var database = pooler.flatMap(spec -> spec.databases().stream().findFirst())
+                .map(first -> first.name().value());
+        return Login.overTcp(address.get(), service.port(), user.get().value(), TIMEOUT)
+                .with("sslmode", encrypts ? "prefer" : "disable")
+                .to(database.orElse("postgres"))
+                .problem()
+                .map("a login fails: %s"::formatted)
+                .or(() -> pooler.filter(_ -> up.contains(config.instance().value()))
+                        .flatMap(spec -> held(spec, service)));
+    }
+
+    /** Empty if the service is opened at an address that this host does not have now. */
+    private static Optional<NodeAddress> localAddress(AgentConfig config, ServiceSpec service) {
+        var address = InetAddress.ofLiteral(service.address().orElse("0.0.0.0"));
+        try {
+            return address.isAnyLocalAddress()
+                    ? Optional.of(config.address())
+                    : Optional.ofNullable(NetworkInterface.getByInetAddress(address))
+                            .flatMap(_ -> service.address())
+                            .map(NodeAddress::new);
+        } catch (SocketException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** For a destination whose protocol or users are not known. */
+    private static Optional<String> connect(AgentConfig config, ServiceSpec service, List<String> up) {
+        var problem = Optional.<String>empty();
+        for (var member : config.members().stream()
+                .filter(one -> up.contains(one.instance().value()))
+                .toList()) {
+            try (var socket = new Socket()) {
+                socket.connect(new InetSocketAddress(member.address().value(), service.destinationPort()), (int)
+                        TIMEOUT.toMillis());
+                return Optional.empty();
+            } catch (IOException failure) {
+                problem = Optional.of("port %d of %s: %s"
+                        .formatted(service.destinationPort(), member.instance(), failure.getMessage()));
+            }
+        }
+        return problem;
+    }
+
+    /** A paused database accepts logins, and answers no query. */
+    private Optional<String> held(PoolerSpec pooler, ServiceSpec service) {
+        var socket = ServiceMembers.ASKS_WHO_LEADS.contains(service.check())
+                ? directory.resolve(Pgbouncer.OF_LEADER).resolve(Pgbouncer.socket(pooler.leaderPort()))
+                : directory.resolve(Pgbouncer.OWN).resolve(Pgbouncer.socket(pooler.port()));
+        var declared = pooler.databases().stream()
+                .map(database -> database.name().value())
+                .toList();
+        try {
+            return new PoolerConsole(socket, waiting)
+                    .ask("SHOW DATABASES").stream()
+                            .filter(row -> declared.contains(row.get("name"))
+                                    && ("1".equals(row.get("paused")) || "1".equals(row.get("disabled"))))
+                            .findFirst()
+                            .map(row -> "database %s is paused or disabled in PgBouncer".formatted(row.get("name")));
+        } catch (IOException reportedByItsWorker) {
+            return Optional.empty();
+        }
+    }
+}
