@@ -16,7 +16,7 @@ public final class Entourage {
 
     /**
      * @param preparedStatements whether the installed PgBouncer has {@code max_prepared_statements}
-     * @param quietFilter whether the installed HAProxy has {@code filter trace quiet}
+     * @param quietFilter see {@link HaproxyVersion#takesFilter}
      */
     static List<Sidecar> of(Situation situation, boolean preparedStatements, boolean quietFilter) {
         if (situation.retired()) {

@@ -26,7 +26,8 @@ record HaproxyVersion(int major, int minor) {
                 .map(found -> new HaproxyVersion(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))));
     }
 
-    boolean hasQuietFilter() {
-        return major > 2 || (major == 2 && minor >= 4);
+    /** Earlier ones do not need it, and can take a busy stream with a filter for a loop and abort. */
+    boolean takesFilter() {
+        return major > 2 || (major == 2 && minor >= 6);
     }
 }

@@ -80,7 +80,7 @@ public final class SidecarKeeper implements AutoCloseable {
         return Entourage.of(
                 now,
                 pooler.filter(PoolerVersion::tracksPreparedStatements).isPresent(),
-                haproxy.map(HaproxyVersion::hasQuietFilter).orElse(true));
+                haproxy.map(HaproxyVersion::takesFilter).orElse(true));
     }
 
     /**

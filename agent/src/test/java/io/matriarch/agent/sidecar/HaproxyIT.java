@@ -77,11 +77,12 @@ class HaproxyIT {
     }
 
     @Test
-    void leavesTheFilterOutForVersionsThatLackIt(@TempDir Path directory) {
-        assertThat(HaproxyVersion.parse("HA-Proxy version 2.2.9-2+deb11u6").map(HaproxyVersion::hasQuietFilter))
+    void leavesTheFilterOutBeforeVersion26(@TempDir Path directory) {
+        assertThat(HaproxyVersion.parse("HAProxy version 2.4.24-0ubuntu0.22.04.1")
+                        .map(HaproxyVersion::takesFilter))
                 .contains(false);
         assertThat(HaproxyVersion.installed(new Commands(OsAccount.ofThisProcess(), directory))
-                        .map(HaproxyVersion::hasQuietFilter))
+                        .map(HaproxyVersion::takesFilter))
                 .contains(true);
         assertThat(Haproxy.of(situation(directory), false).orElseThrow().files().get("haproxy.cfg"))
                 .doesNotContain("filter");
