@@ -262,7 +262,7 @@ final class ChangeProgress {
             if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
                     && seen.node(change.from())
                             .word()
-                            .filter(AgentReport::commitsWait)
+                            .filter(report -> report.commitsWait() || CommitWait.awaitsFirstStandby(seen, leader))
                             .isPresent()
                     && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, seen, id))) {
                 return abandon(change, "commits wait for a synchronous standby");
