@@ -20,6 +20,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -232,9 +233,11 @@ public final class HandoverSteps implements HandoverWork {
         if (stopAgent(first(state), handover.kind())) {
             keepKeys.add(first(state).instance());
         }
+        var names = MemberNames.of(state.settings());
+        // Keys are deleted by prefix: that of db1 is left to expire if that of db10 has to stay.
         var others = state.instances().keySet().stream()
-                .filter(id -> !keepKeys.contains(id))
-                .map(MemberNames.of(state.settings())::nameOf)
+                .map(names::nameOf)
+                .filter(name -> keepKeys.stream().map(names::nameOf).noneMatch(kept -> kept.startsWith(name)))
                 .toList();
         ClusterKeys.of(etcd, state.name(), state.settings())
                 .delete(keepKeys.stream().noneMatch(state::isLedBy), keepKeys.isEmpty() ? List.of("") : others);
@@ -288,7 +291,7 @@ public final class HandoverSteps implements HandoverWork {
                 parameters,
                 userSlots,
                 state.isQuorum(),
-                settings.declared(NamedSetting.SYNC_STRICT).flatMap(NamedSetting.SYNC_STRICT.parser()),
+                Optional.of(SyncPolicy.of(settings).strict()),
                 settings.value(NamedSetting.SYNC_NODE_COUNT),
                 state.upstream().map(upstream -> standbyCluster(upstream, settings)));
         hosts.remote().store(primary, "release.json", ProtocolJson.write(changes));
