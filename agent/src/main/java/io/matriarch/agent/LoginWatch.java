@@ -36,7 +36,8 @@ final class LoginWatch implements AutoCloseable {
                     && server.converged()
                     && state.duty().isIdle()
                     && !state.duty().reconfigure();
-            probe.watch(new LoginProbe.Server(state.config(), server.sinceNanos(), applied));
+            probe.watch(new LoginProbe.Server(
+                    state.config(), server.sinceNanos(), server.seen().state() == ServerState.RUNNING, applied));
         } else {
             probe.suspend();
         }

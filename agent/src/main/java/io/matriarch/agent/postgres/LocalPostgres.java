@@ -502,6 +502,9 @@ public final class LocalPostgres implements PostgresServer {
         var found = postmaster.adopt();
         // One that starts says so. One that says nothing may have accepted writes.
         answered = found;
+        if (found) {
+            log.skipToEnd();
+        }
         return found;
     }
 

@@ -101,7 +101,11 @@ public final class ServerLog {
             var at = text.lastIndexOf(BY_SIGNAL);
             var line = KILLED.matcher(text);
             if (at >= 0 && line.find(text.lastIndexOf('\n', at) + 1)) {
-                return Optional.of(line.group());
+                // A PANIC ends with SIGABRT.
+                var panic =
+                        line.group().contains("signal 6") ? lastError(text.substring(0, at)) : Optional.<String>empty();
+                return Optional.of(
+                        line.group() + panic.map(", after %s"::formatted).orElse(""));
             }
         }
         return Optional.empty();

@@ -32,6 +32,11 @@ record PoolerVersion(int major, int minor) {
         return major > 1 || minor >= 21;
     }
 
+    /** Whether it has {@code SHOW STATE}. */
+    boolean showsState() {
+        return major > 1 || minor >= 19;
+    }
+
     Optional<String> advice() {
         return Optional.of((AgentReport.ADVICE
                                 + "PgBouncer %d.%d cannot pool prepared statements, so JDBC clients fail with \"prepared statement already exists\":"

@@ -4,6 +4,7 @@ import io.matriarch.agent.login.internal.Login;
 import io.matriarch.agent.login.internal.LoginProbe;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,10 +42,15 @@ final class ServiceProbe {
     private final Map<String, Deadline> failing = new TreeMap<>();
 
     private final Map<String, String> failedLogins = new TreeMap<>();
+    private final boolean poolerShowsState;
+    /** The members with which the offline service last had a server. Every cluster has that service, also one that has no use for it. */
+    private List<Member> servedOffline = List.of();
+
     private Deadline nextLogin;
     private int turn;
 
-    ServiceProbe(Path directory, Waiting waiting) {
+    ServiceProbe(Path directory, Waiting waiting, boolean poolerShowsState) {
+        this.poolerShowsState = poolerShowsState;
         this.directory = directory;
         this.waiting = waiting;
         this.nextLogin = waiting.deadline(Duration.ZERO);
@@ -115,6 +122,12 @@ final class ServiceProbe {
                     .filter(row -> row[STATUS_COLUMN].startsWith("UP"))
                     .map(row -> row[1])
                     .toList();
+            if (service.suffix().equals("offline")) {
+                servedOffline = up.isEmpty() ? servedOffline : config.members();
+                if (!servedOffline.equals(config.members())) {
+                    continue;
+                }
+            }
             if (up.isEmpty()) {
                 failedLogins.remove(name);
             } else if (logsIn && (service.equals(services.get(turn)) || failedLogins.containsKey(name))) {
@@ -129,11 +142,10 @@ final class ServiceProbe {
         }
     }
 
-    /** Empty where that is by design: a standby cluster has no primary, and a single instance no member for the default offline service. */
+    /** Empty where that is by design: a standby cluster has no primary. */
     private static Optional<String> whyWithoutServer(AgentConfig config, ServiceSpec service, boolean selectsNone) {
         if (selectsNone) {
-            return Optional.of("its selector matches no member")
-                    .filter(_ -> !service.suffix().equals("offline"));
+            return Optional.of("its selector matches no member");
         }
         return Optional.of("no member passes its check " + service.check())
                 .filter(_ -> config.settings().inside().upstream().isEmpty()
@@ -144,9 +156,10 @@ final class ServiceProbe {
         var settings = config.settings();
         var pooler = settings.around().pooler().filter(spec -> spec.port() == service.destinationPort());
         var user = pooler.isPresent()
-                ? pooler.get().users().stream()
-                        .map(PoolerSpec.PooledUser::name)
-                        .filter(config.rolePasswords()::containsKey)
+                ? Stream.concat(
+                                pooler.get().users().stream().map(PoolerSpec.PooledUser::name),
+                                settings.askers().values().stream())
+                        .filter(name -> config.rolePasswords().containsKey(name))
                         .findFirst()
                 : Optional.of(settings.inside().replicationRole())
                         .filter(_ -> service.destinationPort() == settings.port());
@@ -209,12 +222,16 @@ final class ServiceProbe {
                 .map(database -> database.name().value())
                 .toList();
         try {
-            return new PoolerConsole(socket, waiting)
-                    .ask("SHOW DATABASES").stream()
-                            .filter(row -> declared.contains(row.get("name"))
-                                    && ("1".equals(row.get("paused")) || "1".equals(row.get("disabled"))))
-                            .findFirst()
-                            .map(row -> "database %s is paused or disabled in PgBouncer".formatted(row.get("name")));
+            var console = new PoolerConsole(socket, waiting);
+            if (poolerShowsState
+                    && console.ask("SHOW STATE").contains(new TreeMap<>(Map.of("key", "paused", "value", "yes")))) {
+                return Optional.of("PgBouncer is paused");
+            }
+            return console.ask("SHOW DATABASES").stream()
+                    .filter(row -> declared.contains(row.get("name"))
+                            && ("1".equals(row.get("paused")) || "1".equals(row.get("disabled"))))
+                    .findFirst()
+                    .map(row -> "database %s is paused or disabled in PgBouncer".formatted(row.get("name")));
         } catch (IOException reportedByItsWorker) {
             return Optional.empty();
         }

@@ -58,7 +58,8 @@ public final class SidecarKeeper implements AutoCloseable {
         }
         if (situation.isEmpty()) {
             leftBehind().forEach(this::worker);
-            var probe = new ServiceProbe(directory, waiting);
+            var probe = new ServiceProbe(
+                    directory, waiting, pooler.filter(PoolerVersion::showsState).isPresent());
             threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
         }
         situation = Optional.of(next);

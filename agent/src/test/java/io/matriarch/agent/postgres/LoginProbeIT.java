@@ -93,8 +93,14 @@ class LoginProbeIT {
             sql.execute("begin; lock pg_authid");
             assertThat(probeTwice()).isEmpty();
             assertThat(conditions.values()).singleElement().asString().contains("no answer");
+            try (var waiting = sql.executeQuery("select count(*) from pg_locks where not granted")) {
+                waiting.next();
+                assertThat(waiting.getInt(1)).isOne();
+            }
 
-            sql.execute("rollback; alter role all set session_preload_libraries = missing");
+            sql.execute("rollback");
+            assertThat(probeTwice()).isEmpty();
+            sql.execute("alter role all set session_preload_libraries = missing");
             assertThat(probeTwice()).isEmpty();
             assertThat(conditions.values()).singleElement().asString().contains("missing");
             sql.execute("alter role all reset all");
@@ -135,6 +141,10 @@ class LoginProbeIT {
                 "none of the pooled",
                 "grant connect on database shop to app");
         assertReported("alter role app set session_preload_libraries = missing", "missing", "alter role app reset all");
+        assertReported(
+                "alter database shop owner to app; alter database shop connection limit 0",
+                "its database shop",
+                "alter database shop connection limit -1");
         assertReported("alter role app rename to other", "does not exist", "alter role other rename to app");
 
         var backend = Long.parseLong(
@@ -157,7 +167,7 @@ class LoginProbeIT {
     }
 
     private Optional<String> probeTwice() {
-        var server = new LoginProbe.Server(config(), started, true);
+        var server = new LoginProbe.Server(config(), started, false, true);
         probe.watch(server);
         assertThat(probe.probe(server)).isEmpty();
         nanos.addAndGet(RTO.toNanos());

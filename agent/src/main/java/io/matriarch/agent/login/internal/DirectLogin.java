@@ -13,6 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Logs in to the local server as the superuser, and finds out whether a failure is the server's own. For one thread. */
@@ -20,6 +24,7 @@ final class DirectLogin {
 
     private static final String SUPERUSER = "postgres";
     private static final int DECLARED_DATABASES_TRIED = 3;
+    private static final Duration ABANDON = Duration.ofHours(1);
     private static final String OPTIONS = AgentSession.OPTIONS
             + " -c synchronous_commit=local -c log_statement=none -c log_duration=off -c log_min_duration_statement=-1"
             + " -c search_path=pg_catalog";
@@ -29,14 +34,25 @@ final class DirectLogin {
 
     private final Home home;
     private String database = "postgres";
+    /** A backend that waits for a lock keeps its slot when the client hangs up, so an unanswered login is waited for again, not repeated. */
+    private CompletableFuture<LoginResult> login = CompletableFuture.completedFuture(new LoginResult.Accepted());
+    /** The postmaster's activity from before it was last given a connection to accept. */
+    private Optional<List<String>> before = Optional.empty();
 
     DirectLogin(Home home) {
         this.home = home;
     }
 
     Optional<Failure> attempt(AgentConfig config, Duration timeout, Login.Session session) {
-        var before = postmasterActivity();
-        var result = logIn(config, database, OPTIONS, timeout, session);
+        var activity = postmasterActivity();
+        if (login.isDone()) {
+            before = activity;
+            login = CompletableFuture.supplyAsync(
+                    () -> logIn(config, database, OPTIONS, ABANDON, session), Thread::startVirtualThread);
+        } else if (!activity.equals(before)) {
+            before = activity.filter(_ -> wakePostmaster(config));
+        }
+        var result = await(timeout);
         if (result.problem().isEmpty()) {
             return Optional.empty();
         }
@@ -53,6 +69,31 @@ final class DirectLogin {
             case LoginResult.Accepted _, LoginResult.Unreachable _ ->
                 result.problem().map(cause -> new Failure(cause, false));
         };
+    }
+
+    private LoginResult await(Duration timeout) {
+        try {
+            return login.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            return new LoginResult.TimedOut();
+        } catch (ExecutionException bug) {
+            throw new IllegalStateException(bug);
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            return new LoginResult.Unreachable("the agent is stopping");
+        }
+    }
+
+    /** A connection that is closed at once takes no slot, and is not logged. */
+    private boolean wakePostmaster(AgentConfig config) {
+        try (var _ = new UnixSocketFactory(UnixSocketFactory.socketIn(
+                                home.sockets(), config.settings().port())
+                        .toString())
+                .createSocket()) {
+            return true;
+        } catch (IOException notConnected) {
+            return false;
+        }
     }
 
     private Optional<Failure> examine(AgentConfig config, LoginResult first, Duration timeout) {

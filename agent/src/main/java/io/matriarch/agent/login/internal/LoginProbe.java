@@ -26,9 +26,10 @@ public final class LoginProbe {
      * A server that should accept logins.
      *
      * @param sinceNanos tells it from one that is started later
+     * @param answers whether the agent has a session in it
      * @param hasDeclaredRoles whether it is a primary to which {@code config} has been applied
      */
-    public record Server(AgentConfig config, long sinceNanos, boolean hasDeclaredRoles) {}
+    public record Server(AgentConfig config, long sinceNanos, boolean answers, boolean hasDeclaredRoles) {}
 
     private final DirectLogin direct;
     private final PooledUsers users;
@@ -115,7 +116,9 @@ public final class LoginProbe {
         conditions.accept(LOGINS, Optional.of(cause).filter(_ -> own || failures > 1));
         var overdue = own && killAt.filter(Deadline::hasPassed).isPresent();
         killAt = Optional.of(killAt.orElse(limit)).filter(_ -> own);
-        if (!overdue || givenUp.filter(since -> since != probed.sinceNanos()).isPresent()) {
+        if (!overdue
+                || (!probed.answers()
+                        && givenUp.filter(since -> since != probed.sinceNanos()).isPresent())) {
             return Optional.empty();
         }
         givenUp = Optional.of(probed.sinceNanos());

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.UnixSocketFactory;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -35,19 +36,22 @@ final class PooledUsers {
             SELECT a.rolname, a.rolpassword,
                    CASE WHEN NOT a.rolcanlogin THEN 'the role has NOLOGIN'
                         WHEN a.rolvaliduntil < now() THEN 'its password has expired'
-                        WHEN a.rolconnlimit = 0 AND NOT a.rolsuper THEN 'its connection limit is 0' END,
-                   ARRAY(SELECT d.datname::text FROM pg_database d
-                         WHERE d.datname::text = ANY (?::text[]) AND d.datallowconn AND (d.datconnlimit <> 0 OR a.rolsuper)
-                               AND has_database_privilege(a.oid, d.oid, 'CONNECT')
-                         ORDER BY d.datdba <> a.oid, 1 LIMIT 20),
+                        WHEN a.rolconnlimit = 0 AND NOT a.rolsuper THEN 'its connection limit is 0'
+                        ELSE 'it may not connect to its database ' || d.closed END,
+                   coalesce(d.open[1:20], '{}'),
                    concat(a.xmin, pg_conf_load_time(), ARRAY(SELECT xmin FROM pg_db_role_setting WHERE setrole IN (0, a.oid)))
-            FROM pg_authid a WHERE a.rolname::text = ANY (?::text[])""";
+            FROM pg_authid a, LATERAL (
+                SELECT array_agg(name ORDER BY NOT own, name) FILTER (WHERE open) AS open, min(name) FILTER (WHERE own AND NOT open) AS closed
+                FROM (SELECT datname::text AS name, datdba = a.oid OR datname = a.rolname AS own,
+                             datallowconn AND (datconnlimit <> 0 OR a.rolsuper) AND has_database_privilege(a.oid, oid, 'CONNECT') AS open
+                      FROM pg_database WHERE datname::text = ANY (?::text[])) pooled) d
+            WHERE a.rolname::text = ANY (?::text[])""";
 
     /** @param version changes with the role, its settings and the server's configuration */
     private record Role(
             Optional<String> obstacle, List<String> databases, String version, Secret password, boolean socketExists) {}
 
-    private record Check(Role role, Optional<String> problem, Deadline retry) {}
+    private record Check(Role role, Optional<String> problem, Optional<Deadline> retry) {}
 
     private final Home home;
     private final Ticker ticker;
@@ -66,6 +70,8 @@ final class PooledUsers {
             return;
         }
         var databases = config.settings().around().pooler().orElseThrow().databases().stream()
+                .filter(database -> config.settings().databases().stream()
+                        .noneMatch(spec -> spec.name().equals(database.name()) && isClosed(spec)))
                 .map(database -> database.name().value())
                 .toList();
         var socketExists = Files.exists(socket(config));
@@ -96,6 +102,10 @@ final class PooledUsers {
         }
     }
 
+    private static boolean isClosed(DatabaseSpec spec) {
+        return !spec.more().open().orElse(true) || spec.connectionLimit() == 0;
+    }
+
     private static Map<String, Secret> passwords(AgentConfig config) {
         var pooled = config.settings().around().pooler().stream()
                 .flatMap(pooler -> pooler.users().stream())
@@ -108,6 +118,12 @@ final class PooledUsers {
                 passwords.put(role.name().value(), password);
             }
         }
+        // The role of auth_query need not be declared.
+        config.rolePasswords().forEach((name, password) -> {
+            if (config.settings().askers().containsValue(name)) {
+                passwords.put(name.value(), password);
+            }
+        });
         return passwords;
     }
 
@@ -118,8 +134,7 @@ final class PooledUsers {
         roles.forEach((name, role) -> {
             var last = checks.get(name);
             if (!end.hasPassed()
-                    && (last == null
-                            || (last.problem().isPresent() && last.retry().hasPassed()))) {
+                    && (last == null || last.retry().filter(Deadline::hasPassed).isPresent())) {
                 logIn(config, name, role);
             }
         });
@@ -140,7 +155,10 @@ final class PooledUsers {
             var result = Login.overSocket(socket(config), name, TIMEOUT)
                     .with(role.password())
                     .to(database);
-            if (result instanceof LoginResult.TimedOut || result.isRefusedWith("57P03")) {
+            if (result instanceof LoginResult.TimedOut
+                    || result.isRefusedWith("57P03")
+                    || result.isRefusedWith("53300")) {
+                checks.put(name, new Check(role, Optional.empty(), Optional.of(Deadline.in(RETRY, ticker))));
                 return;
             }
             problem = result instanceof LoginResult.Unreachable(var why)
@@ -150,7 +168,7 @@ final class PooledUsers {
                 break;
             }
         }
-        checks.put(name, new Check(role, problem, Deadline.in(RETRY, ticker)));
+        checks.put(name, new Check(role, problem, problem.map(_ -> Deadline.in(RETRY, ticker))));
     }
 
     private Path socket(AgentConfig config) {
