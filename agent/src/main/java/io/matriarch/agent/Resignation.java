@@ -40,6 +40,7 @@ final class Resignation {
 
     private static boolean mayBeInTheWay(Turn turn) {
         return turn.hasLed()
+                && !turn.config.keepsHandsOff()
                 && turn.pledge
                         .assignment()
                         .filter(goal ->

@@ -155,4 +155,13 @@ class ResignationTest {
         assertThat(candidate.isWritable()).isTrue();
         assertThat(candidate.works()).doesNotContain("Kill");
     }
+
+    @Test
+    void startsAServerThatWasStoppedForLongWithHandsOff() {
+        world.told(new Configure(AgentWorld.paused().withHandsOff())).settles();
+        world.postmasterDies().runs(Duration.ofMinutes(2));
+        world.told(new Configure(AgentWorld.config())).runs(LATER);
+        assertThat(world.works()).doesNotContain("Release");
+        assertThat(world.isWritable()).isTrue();
+    }
 }
