@@ -44,6 +44,7 @@ final class LeaseKeeping {
                         || isSucceededUnproven(turn)
                         || isSucceededUnpledged(turn)
                         || isSucceededWhileMaking(turn)
+                        || isSucceededWhilePromoting(turn)
                         || isSucceededWhileStarting(turn))) {
             turn.kill();
         }
@@ -60,6 +61,16 @@ final class LeaseKeeping {
                                 && seen.role()
                                         .filter(role -> role == ServerRole.PRIMARY)
                                         .isPresent()));
+    }
+
+    /** A promotion cannot be canceled, and may complete after its timeout. The next primary would lack what this server acknowledges then. */
+    private static boolean isSucceededWhilePromoting(Turn turn) {
+        return !turn.isToLead()
+                && turn.holding.handle().isPresent()
+                && !turn.server.seen().isWritable()
+                && (turn.duty.isAt(ServerWork.Promote.class)
+                        || (turn.server.directory().isPresent()
+                                && turn.server.seen().role().equals(Optional.of(ServerRole.STANDBY))));
     }
 
     /** Another shall lead, and the disk does not take the pledge: then it will not take what a shutdown writes either. */

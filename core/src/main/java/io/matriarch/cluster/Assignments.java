@@ -140,12 +140,12 @@ public final class Assignments {
         };
     }
 
-    /** Whether it led, and nobody has taken away from it by what it could acknowledge writes. */
+    /** Whether it is the old primary or an aborted candidate, either of which may be acknowledging writes when the assignment arrives. */
     private boolean isThoughtLost(LeadershipChange.Failover change, InstanceId id) {
         return state.suspicion().isPresent()
                 && change.revokedAt().isEmpty()
                 && change.restored().isEmpty()
-                && state.leader().map(Leadership::instance).filter(id::equals).isPresent();
+                && (state.isLedBy(id) || state.suspicion().get().triedInVain().contains(id));
     }
 
     /**
