@@ -60,13 +60,14 @@ public record CandidateRanking(
     /** Judges every instance but the leader, in the order in which those take over that are alike. */
     public static CandidateRanking of(ClusterState state, Leadership leader, Observations seen, Bar bar) {
         var zones = Zones.of(state);
+        var primary = PrimaryTimeline.applyTo(leader, state, seen);
         var verdicts = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
                 .sorted(Comparator.comparing((InstanceState instance) ->
                                 seen.node(instance.id()).backlog())
                         .thenComparing(instance -> !zones.isPreferred(instance.id()))
                         .thenComparing(instance -> -instance.spec().priority()))
-                .map(instance -> judge(state, leader, instance, seen, bar))
+                .map(instance -> judge(state, primary, instance, seen, bar))
                 .toList();
         var favored = state.instances().keySet().stream()
                 .filter(id -> bar.planned() && zones.isPreferred(id))

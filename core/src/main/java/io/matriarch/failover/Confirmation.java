@@ -108,7 +108,7 @@ final class Confirmation {
                 Verdict.CHOSEN,
                 why,
                 node.position(),
-                Optional.of(leader.timeline()),
+                Optional.of(PrimaryTimeline.applyTo(leader, state, seen).timeline()),
                 Optional.of(0L)));
         return new Assessment.Promote(
                 leader.instance(),

@@ -41,7 +41,7 @@ public final class RecordedInputs {
 
     /** The inputs of a decision in a cluster that has a leader. */
     public static DecisionInputs of(ClusterState state, Observations seen, Optional<DecisionInputs.Request> request) {
-        var leader = state.leader().orElseThrow();
+        var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, seen);
         return new DecisionInputs(
                 state.settings().rto(),
                 state.settings().rpoBytes(),

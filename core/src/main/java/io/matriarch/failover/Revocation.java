@@ -51,7 +51,7 @@ final class Revocation implements FailoverRule {
     @Override
     public Assessment whenStopped(LeaderCondition.Stopped stopped) {
         var evidence = evidence(stopped);
-        var damage = trust.damage(leader.instance());
+        var damage = trust.damage(leader.instance()).or(() -> trust.missingData(leader.instance()));
         if (damage.isPresent()) {
             return isRevocable()
                     ? revoke(

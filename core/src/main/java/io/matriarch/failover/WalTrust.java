@@ -29,7 +29,23 @@ record WalTrust(ClusterState state, Observations seen) {
 
     /** Why {@code id} is not promoted where nothing may be lost. */
     Optional<String> objection(InstanceId id) {
-        return divergence(id).or(() -> damage(id));
+        return divergence(id).or(() -> damage(id)).or(() -> missingData(id));
+    }
+
+    /** Set if it has no complete data directory of this cluster, and so none of the WAL that it has acknowledged. */
+    Optional<String> missingData(InstanceId id) {
+        if (seen.node(id).isOfAnotherSystem(state)) {
+            return Optional.of("its data directory has a different system identifier");
+        }
+        return seen.node(id)
+                .postgres()
+                .filter(server -> switch (server.state()) {
+                    case ABSENT, CLONING -> true;
+                    case STOPPED ->
+                        server.system().isEmpty() && server.position().isEmpty();
+                    case CRASHED, INITIALIZING, REWINDING, STARTING, RUNNING, STOPPING, UNKNOWN -> false;
+                })
+                .map(_ -> "its data directory is missing or incomplete");
     }
 
     /** Set if its WAL is not the primary's, so that their positions cannot be compared. */
@@ -51,6 +67,7 @@ record WalTrust(ClusterState state, Observations seen) {
 
     private boolean isOnPrimaryTimeline(WalPosition position) {
         return state.leader()
+                .map(leader -> PrimaryTimeline.applyTo(leader, state, seen))
                 .filter(leader -> leader.timeline().equals(position.timeline()))
                 .isPresent();
     }

@@ -1,0 +1,70 @@
+package io.matriarch.failover;
+
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.WalPosition;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * The timeline that an async primary has written. If no agent reported its promotion, the journal names the timeline before. The replaced
+ * primary may have continued that one, so a position on it does not show how much of its successor's WAL a standby has.
+ */
+final class PrimaryTimeline {
+
+    private PrimaryTimeline() {}
+
+    /** {@code leader} with the timeline against which candidates are judged. */
+    static Leadership applyTo(Leadership leader, ClusterState state, Observations seen) {
+        if (state.isQuorum() || state.isStandby() || state.spentTimeline().isEmpty()) {
+            return leader;
+        }
+        var node = seen.node(leader.instance());
+        return node.postgres()
+                .filter(_ -> !node.isOfAnotherSystem(state))
+                .flatMap(PostgresReport::timeline)
+                // The last report over a lost connection may be from before the promotion.
+                .filter(own -> isLater(own, leader) || node.word().isPresent())
+                .or(() -> isPromotionUnreported(leader) ? inferred(leader, state, seen) : Optional.empty())
+                .filter(timeline -> isLater(timeline, leader))
+                .map(timeline -> new Leadership(
+                        leader.instance(),
+                        leader.epoch(),
+                        timeline,
+                        leader.since(),
+                        leader.begins(),
+                        leader.unfinished()))
+                .orElse(leader);
+    }
+
+    /** Given a spent timeline number: a reported promotion would have recorded that number as the leader's. */
+    private static boolean isPromotionUnreported(Leadership leader) {
+        return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
+                && !failover.from().equals(Optional.of(failover.to()));
+    }
+
+    /** The timeline of a standby that has followed it; or the reserved one, if a standby has gone past the switch point without it. */
+    private static Optional<Timeline> inferred(Leadership leader, ClusterState state, Observations seen) {
+        var ends = state.instances().keySet().stream()
+                .filter(id -> !id.equals(leader.instance()))
+                .map(seen::node)
+                .filter(node -> node.isRunningStandby() && !node.isOfAnotherSystem(state))
+                .flatMap(node -> node.postgres().flatMap(Changes::endOf).stream())
+                .toList();
+        var hasDiverged = leader.begins()
+                .filter(fork -> ends.stream().anyMatch(end -> !fork.isAtLeast(end.lsn())))
+                .isPresent();
+        return ends.stream()
+                .map(WalPosition::timeline)
+                .filter(timeline -> isLater(timeline, leader))
+                .max(Comparator.naturalOrder())
+                .or(() -> state.spentTimeline().filter(_ -> hasDiverged));
+    }
+
+    private static boolean isLater(Timeline timeline, Leadership leader) {
+        return timeline.compareTo(leader.timeline()) > 0;
+    }
+}
