@@ -1,0 +1,52 @@
+package io.matriarch.simulator.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.RevocationAbandoned;
+import io.matriarch.simulator.corpus.Corpus;
+import io.matriarch.simulator.invariant.Exemption;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Regressions that require more than the checkers do, which allow a loss within pg_rpo and a few aborted failovers. */
+class FailoverRegressionsTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"aborted-candidate-is-still-promoting", "aborted-candidate-is-already-primary"})
+    void anAbortedCandidateLosesNoWrite(String plan) {
+        var run = run(plan);
+
+        assertThat(run.events(FailoverAbandoned.class)).isNotEmpty();
+        assertThat(run.result().losses()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "standby-follows-a-resumed-primary",
+                "resumed-primary-overtakes-its-successor",
+                "standbys-follow-different-primaries"
+            })
+    void onlyTheWritesOfTheResumedPrimaryAreLost(String plan) {
+        assertThat(run(plan).result().losses())
+                .singleElement()
+                .satisfies(loss -> assertThat(loss.excluded()).contains(Exemption.MACHINE_PAUSED.reason()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"primary-and-standby-lose-their-data", "primary-and-standby-mount-other-volumes"})
+    void membersWithoutDataCauseNoLoopOfFailovers(String plan) {
+        var run = run(plan);
+
+        assertThat(run.events(FailoverStarted.class)).hasSize(1);
+        assertThat(run.events(RevocationAbandoned.class)).hasSizeLessThanOrEqualTo(1);
+    }
+
+    private static PlanRun run(String name) {
+        var run = PlanRun.of(Corpus.named(name).orElseThrow());
+        assertThat(run.result().violations()).isEmpty();
+        return run;
+    }
+}
