@@ -319,13 +319,11 @@ class AgentDeciderTest {
     }
 
     @Test
-    void endsWhatIsUnderWayBeforeItTurnsElsewhere() {
+    void killsAServerInPromotionWhenAnotherCandidateIsNamed() {
         var world = new AgentWorld().runningStandby().attached().settles().slow(ServerWork.Promote.class);
         world.told(lead(2)).settles();
         world.forgetsActions().told(follow(3, false)).settles();
-        assertThat(world.works()).isEmpty();
-        world.release().settles();
-        assertThat(world.works()).containsExactly("Stop", "Release");
+        assertThat(world.works()).containsExactly("Kill", "Release");
     }
 
     @Test
