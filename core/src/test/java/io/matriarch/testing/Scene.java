@@ -493,7 +493,12 @@ public final class Scene {
         return pledged(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false));
     }
 
-    /** The same of one whose PostgreSQL does not run. */
+    /** The same of one with the data directory of another cluster. */
+public Scene pledgedWithForeignDataAt(int seq, String lsn) {
+return pledged(seq, new PostgresReport(ServerState.STOPPED, Optional.empty(), Optional.of(new SystemIdentifier("42")), Optional.of(new Timeline(1)), Optional.of(Lsn.parse(lsn)), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty()));
+}
+
+/** The same of one whose PostgreSQL does not run. */
     public Scene pledgedStoppedAt(int seq, String lsn) {
         return pledged(seq, server(ServerState.STOPPED, Optional.of(ServerRole.STANDBY), lsn, false));
     }
