@@ -253,7 +253,7 @@ public final class ClusterDecider {
                 .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::parameters).stream())
                 .anyMatch(parameters -> parameters.waits()
                         || !parameters.refused().isEmpty()
-                        || (!parameters.held().isEmpty() && !state.isStandby()));
+                        || RolloutProgress.awaitsLowerValue(state, seen, parameters));
     }
 
     private Optional<String> contradiction(InstanceState known, InstanceSpec declared) {

@@ -188,8 +188,9 @@ final class RestartPlanner {
     }
 
     private boolean holdsParameters(InstanceId id) {
-        return !state.isStandby()
-                && parameters(id).filter(mine -> !mine.held().isEmpty()).isPresent();
+        return parameters(id)
+                .filter(mine -> RolloutProgress.awaitsLowerValue(state, seen, mine))
+                .isPresent();
     }
 
     private Optional<ParameterReport> parameters(InstanceId id) {

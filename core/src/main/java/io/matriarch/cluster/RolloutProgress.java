@@ -311,8 +311,16 @@ final class RolloutProgress {
                 .flatMap(PostgresReport::parameters);
     }
 
-    /** What the members of a standby cluster keep as it is in their upstream changes by no restart here. */
     private boolean isThrough(ParameterReport parameters) {
-        return !parameters.waits() && (parameters.held().isEmpty() || state.isStandby());
+        return !parameters.waits() && !awaitsLowerValue(state, seen, parameters);
+    }
+
+    /** No restart changes what a standby keeps because of an external upstream, or of ALTER SYSTEM on the primary. */
+    static boolean awaitsLowerValue(ClusterState state, Observations seen, ParameterReport standby) {
+        var primary = state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).postgres())
+                .flatMap(PostgresReport::parameters)
+                .orElse(ParameterReport.NONE);
+        return !state.isStandby() && !standby.held().stream().allMatch(primary::keepsOverride);
     }
 }

@@ -62,6 +62,30 @@ class RolloutProgressTest {
     }
 
     @Test
+    void aValueThatAlterSystemHasRaisedOnThePrimaryRestartsNoStandby() {
+        var scene = declaring(aCluster(), "work_mem", "8MB");
+        var altered = List.of(ParameterReport.overriding(List.of("max_connections", "work_mem")));
+        all(scene, List.of(), List.of("max_connections"))
+                .withParameters(
+                        1,
+                        new ParameterReport(
+                                Optional.of(scene.state().settings().parameterMark()),
+                                new TreeMap<>(),
+                                List.of(),
+                                new TreeMap<>(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(altered),
+                                Optional.empty()))
+                .react();
+        assertThat(last(scene))
+                .isInstanceOfSatisfying(
+                        RolloutCompleted.class,
+                        end -> assertThat(end.restarted()).isEmpty());
+    }
+
+    @Test
     void theNextIsNotTakenBeforeTheLastStreamsAgain() {
         var scene = declaring(aCluster(), "max_connections", "200");
         all(scene, List.of("max_connections"), List.of()).react();

@@ -79,6 +79,8 @@ public record ParameterReport(
         this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty());
     }
 
+    private static final String OVERRIDES = "ALTER SYSTEM overrides ";
+
     /** One that was never told of any. */
     public static final ParameterReport NONE =
             new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>());
@@ -158,6 +160,19 @@ public record ParameterReport(
         return !pending.isEmpty();
     }
 
+    /** The sentence of {@link #altered} about the parameters that ALTER SYSTEM has set. */
+    public static String overriding(List<String> names) {
+        return OVERRIDES + String.join(", ", names) + " on this instance";
+    }
+
+    /** Whether ALTER SYSTEM has set the running value, so that no restart leads to the declared one. */
+    public boolean keepsOverride(String name) {
+        return !pending.containsKey(name)
+                && altered.orElse(List.of()).stream()
+                        .anyMatch(sentence -> sentence.startsWith(OVERRIDES)
+                                && List.of(sentence.split("[, ]+")).contains(name));
+    }
+
     /** What the host has to get for the server to be as declared, for people. */
     public Optional<String> lacks() {
         return missing.map(
@@ -174,7 +189,7 @@ public record ParameterReport(
         pending.forEach((name, value) ->
                 sentences.add("pending restart: %s is still %s".formatted(name, value.isEmpty() ? "''" : value)));
         if (!held.isEmpty()) {
-            sentences.add("the change of %s is deferred until the primary has been restarted"
+            sentences.add("keeps the primary's higher %s until the primary runs with the declared value"
                     .formatted(String.join(", ", held)));
         }
         altered.ifPresent(sentences::addAll);
