@@ -73,7 +73,8 @@ class Steps:
         if not found.acceptable:
             return [found]
         programs = log_of("pg18").splitlines()[-1]
-        return self.tests("pg18", "failsafe", "-Dit.test=VersionsIT,UserSlotsIT", f"-Dpostgres.bin={programs}")
+        selected = "-Dit.test=VersionsIT,UserSlotsIT,DependenciesIT#aPromotedStandby*"
+        return self.tests("pg18", "failsafe", selected, f"-Dpostgres.bin={programs}")
 
     def tests(self, step: str, plugin: str, *options: str) -> list[Result]:
         """Tests every module that was built, whatever fails in the others."""

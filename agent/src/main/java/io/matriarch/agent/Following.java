@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Follow;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -53,6 +54,8 @@ final class Following {
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
             turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
+        } else if (leaderReady && turn.server.isUp() && StandbyLimits.needRestart(turn.server.seen())) {
+            turn.serve(turn.stop());
         } else if (!Rebuilding.keeps(turn, leaderReady, leader)
                 && (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader))) {
             rejoin(turn, leaderReady, leader);

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -120,6 +121,8 @@ final class Leading {
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
+        } else if (StandbyLimits.needRestart(turn.server.seen())) {
+            turn.serve(turn.stop());
         } else if (ReplayGate.isPassed(turn, goal)
                 && LeaseKeeping.isHeldFor(turn, goal)
                 && Acknowledgements.areReady(turn, goal)

@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -143,6 +144,9 @@ final class AgentWorld {
 
     /** Whether the disk of the WAL has any. */
     boolean hasRoom = true;
+
+    /** The primary's values that the standby lacks until it is stopped. */
+    List<String> exceeded = List.of();
 
     /** Whether commits reach the disk. */
     boolean diskCommits = true;
@@ -577,7 +581,7 @@ final class AgentWorld {
     private PostgresReport observe() {
         var free = hasRoom ? 100L << 30 : 0;
         var wal = Optional.of(new Supplies.Disk(free, 200L << 30));
-        var server = observeServer();
+        var server = StandbyLimits.explain(observeServer(), exceeded);
         return replay.map(server::with).orElse(server).with(Supplies.UNKNOWN.on(Optional.empty(), wal));
     }
 
@@ -612,6 +616,9 @@ final class AgentWorld {
     }
 
     private WorkResult perform(ServerWork work) {
+        if (work instanceof ServerWork.Stop) {
+            exceeded = List.of();
+        }
         var forced = outcomes.get(work.getClass().getName());
         if (forced != null) {
             return new WorkResult.Plain(forced);

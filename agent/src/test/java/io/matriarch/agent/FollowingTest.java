@@ -64,6 +64,22 @@ class FollowingTest {
         return (Assignment.Follow) assignment;
     }
 
+    @Test
+    void restartsForThePrimarysHigherLimitAsStandbyAndBeforeItsPromotion() {
+        var world = new AgentWorld().attached().told(follow(1)).settles().forgetsActions();
+        world.exceeded = List.of("max_connections = 600");
+        assertThat(world.runs(Duration.ofSeconds(2)).works()).containsOnlyOnce("Stop", "StartStandby");
+
+        world.exceeded = List.of("max_connections = 700");
+        assertThat(world.forgetsActions()
+                        .told(follow(2, false))
+                        .runs(Duration.ofSeconds(1))
+                        .works())
+                .doesNotContain("Stop");
+        assertThat(world.told(lead(3)).runs(Duration.ofSeconds(2)).works())
+                .containsSubsequence("Stop", "StartAlone", "Promote");
+    }
+
     /** Such as a library, which it loads with its next start then. */
     @Test
     void readsItsConfigurationAnewWhenSoftwareHasCome() {

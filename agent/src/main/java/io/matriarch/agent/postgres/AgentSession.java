@@ -1,5 +1,7 @@
 package io.matriarch.agent.postgres;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -33,6 +35,7 @@ public final class AgentSession {
             + options(List.of(
                     "synchronous_commit=local",
                     "session_preload_libraries=",
+                    "client_min_messages=notice",
                     "log_statement=none",
                     "log_duration=off",
                     "log_min_duration_statement=-1"));
@@ -41,6 +44,8 @@ public final class AgentSession {
     static final String CATALOG_ONLY = " -c search_path=pg_catalog";
 
     private static final int FIRST_WITH_TRANSACTION_TIMEOUT = 17;
+    private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
+    private static final String NO_LOGIN_TRIGGERS = " -c event_triggers=off";
 
     private AgentSession() {}
 
@@ -48,11 +53,24 @@ public final class AgentSession {
         return settings.stream().map(setting -> "-c " + setting).collect(Collectors.joining(" "));
     }
 
+    /** Further options for the superuser that only the version of that data directory knows. */
+    static String ofVersionIn(Path data) {
+        try {
+            return UpgradeDirectories.version(data).orElse(0) >= FIRST_WITH_LOGIN_TRIGGERS ? NO_LOGIN_TRIGGERS : "";
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
     /** Sets what an older server would refuse the login for. */
-    static void complete(Connection connection) throws SQLException {
+    static void complete(Connection connection, String options) throws SQLException {
         if (connection.getMetaData().getDatabaseMajorVersion() >= FIRST_WITH_TRANSACTION_TIMEOUT) {
             try (var statement = connection.createStatement()) {
                 statement.execute("SET transaction_timeout = 0");
+                if (options.contains(NO_LOGIN_TRIGGERS) && !options.contains(CATALOG_ONLY)) {
+                    // Users' SQL fires their DDL triggers.
+                    statement.execute("SET event_triggers = on");
+                }
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.spec.FixedParameters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -32,6 +34,7 @@ final class AutoConfiguration {
     private final ServerFiles files;
     private final SortedSet<String> removed = new TreeSet<>();
     private List<String> set = List.of();
+    private Map<String, Integer> least = Map.of();
 
     AutoConfiguration(Path data, ServerFiles files) {
         this.file = data.resolve("postgresql.auto.conf");
@@ -39,8 +42,9 @@ final class AutoConfiguration {
         this.files = files;
     }
 
-    /** Returns whether there was anything to take out. */
-    synchronized boolean clean() throws IOException {
+    /** Returns whether there was anything to take out. From now on that includes values below {@code ofPrimary}. */
+    synchronized boolean clean(Map<String, Integer> ofPrimary) throws IOException {
+        least = ofPrimary;
         return !takeOut().isEmpty();
     }
 
@@ -55,7 +59,7 @@ final class AutoConfiguration {
     synchronized List<String> sentences() {
         var sentences = new ArrayList<String>();
         if (!set.isEmpty()) {
-            sentences.add("ALTER SYSTEM overrides %s on this instance".formatted(String.join(", ", set)));
+            sentences.add(ParameterReport.overriding(set));
         }
         if (!removed.isEmpty()) {
             sentences.add("ALTER SYSTEM of %s was undone: replication or durability depends on it"
@@ -90,10 +94,15 @@ final class AutoConfiguration {
 
     private boolean isDecided(String line) {
         var name = name(line);
+        var value = number(line.substring(line.indexOf('=') + 1));
+        if (value < least.getOrDefault(name, 0)) {
+            return true;
+        }
         if (OF_REPLICATION.contains(name)) {
-            return number(line.substring(line.indexOf('=') + 1)) < number(renderedValue(name));
+            return value < number(renderedValue(name));
         }
         return FixedParameters.contains(name)
+                || (name.equals("ssl") && renderedValue(name).equals("on") && membersNeedTls())
                 || (name.equals(DURABILITY) && isAnybodyWaitedFor())
                 || (OF_ARCHIVE.contains(name)
                         && renderedValue("archive_command").contains(BackrestFiles.PROGRAM + " --config="));
@@ -109,6 +118,14 @@ final class AutoConfiguration {
             return Configuration.valuesIn(Files.readString(rendered)).getOrDefault(name, "");
         } catch (IOException unreadable) {
             return "";
+        }
+    }
+
+    private boolean membersNeedTls() {
+        try {
+            return Files.readString(rendered.resolveSibling("pg_hba.conf")).contains("hostnossl replication,all");
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 

@@ -104,18 +104,20 @@ final class BackrestRestore {
             }
         }
         var recovery = new BackupRecovery(home, files, commands, source, restoration, target, ScratchSpace.SPARE_BYTES);
-        recovery.requireSpace();
+
         var isSameSystem = sources.inspection()
                 .system()
                 .equals(Optional.of(source.plan().archive().system()));
         try {
+            new DataLayout(home.data(), files).prepare(target);
+            recovery.requireSpace();
             copy(recovery, progress);
             recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
                     Files.exists(home.data().resolve("PG_VERSION")),
                     settings.postgresPassword(),
                     _ -> {});
-            new WalVolume(files)
+            new WalVolume(home.data(), files)
                     .moveOut(
                             target,
                             settings,
@@ -135,7 +137,7 @@ final class BackrestRestore {
         var tablespaces =
                 recovery.source().repository().tablespacesOf(plan.backup().label());
         var holdings = replacement.holdings(
-                recovery.target(), tablespaces.values(), plan.archive().major());
+                recovery.target(), tablespaces, plan.archive().major());
         tablespaces.replaceAll((_, location) -> holdings.get(location));
         var bytes = plan.backup().bytes();
         recovery.copy(

@@ -98,7 +98,7 @@ record BackupRecovery(
     }
 
     private Path parent() {
-        return Objects.requireNonNull(target.getParent());
+        return Files.isSymbolicLink(target) ? target : Objects.requireNonNull(target.getParent());
     }
 
     /**
@@ -110,7 +110,7 @@ record BackupRecovery(
      */
     void copy(SortedMap<String, Path> tablespaces, Path locks, Consumer<Double> share) throws IOException {
         var words = new ArrayList<>(List.of(
-                "--pg1-path=" + target,
+                "--pg1-path=" + (Files.isSymbolicLink(target) ? target.toRealPath() : target),
                 "--set=" + source.plan().backup().label(),
                 "--log-level-stderr=detail",
                 "--no-log-timestamp",
@@ -250,7 +250,7 @@ record BackupRecovery(
         var words = new ArrayList<>(List.of(programs().of("postgres").toString(), "--single", "-D", target.toString()));
         Stream.concat(ALONE.stream(), Stream.of("data_directory=" + target, "recovery_target_timeline=" + timeline()))
                 .forEach(setting -> words.addAll(List.of("-c", setting)));
-        words.add("template1");
+        words.add("template0");
         var input = target.resolve("restore.sql");
         files.write(
                 input,

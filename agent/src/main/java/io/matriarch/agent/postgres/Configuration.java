@@ -247,15 +247,18 @@ record Configuration(
      */
     SortedMap<String, String> held(StartAs role) {
         var held = new TreeMap<String, String>();
-        if (!(role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget)) {
-            parameters.least().forEach((name, least) -> {
-                var declared = parameters.values().getOrDefault(name, defaults().getOrDefault(name, "0"));
-                if (declared.matches("\\d{1,9}") && Integer.parseInt(declared) < least) {
-                    held.put(name, least.toString());
-                }
-            });
-        }
+        least(role).forEach((name, least) -> {
+            var declared = parameters.values().getOrDefault(name, defaults().getOrDefault(name, "0"));
+            if (declared.matches("\\d{1,9}") && Integer.parseInt(declared) < least) {
+                held.put(name, least.toString());
+            }
+        });
         return held;
+    }
+
+    /** The primary's values that a server needs in this role. */
+    Map<String, Integer> least(StartAs role) {
+        return role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget ? Map.of() : parameters.least();
     }
 
     /** The text of postgresql.conf. */

@@ -2,7 +2,6 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -98,13 +97,11 @@ public record DataLocation(Home home, Optional<String> problem) {
             return false;
         }
         var real = directory.toRealPath();
-        var escaped = real.toString().replace("\\", "\\134").replace(" ", "\\040");
-        var mounts = new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8);
-        return mounts.lines().anyMatch(mount -> mount.split(" ", -1)[4].equals(escaped))
+        return Mounts.all().contains(real)
                 || !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(real.resolve(".."), "unix:dev"));
     }
 
-    private static boolean isEmpty(Path directory) throws IOException {
+    static boolean isEmpty(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return true;
         }

@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -53,6 +54,7 @@ final class DataReplacement {
     }
 
     private void replaceBy(Path fresh, DataDirectory there, Path kept, String stamp) throws IOException {
+        new DataLayout(fresh, files).relink(new DataLayout(data, files).foreignLinks());
         switch (there) {
             case DataDirectory.Absent() -> Files.deleteIfExists(data);
             case DataDirectory.Present present -> files.rename(data, kept);
@@ -86,20 +88,52 @@ final class DataReplacement {
     /** Deletes a data directory with its WAL and its files in tablespaces. */
     void delete(Path directory) throws IOException {
         tablespaces.delete(directory);
-        new WalVolume(files).delete(directory);
+        new WalVolume(data, files).delete(directory);
+        if (Files.isSymbolicLink(directory) && Files.exists(directory)) {
+            deleteTarget(directory);
+        }
         files.deleteTree(directory);
     }
 
+    /** Only what is a data directory, or was made for one, and does not hold the one in use. */
+    private void deleteTarget(Path link) throws IOException {
+        var real = link.toRealPath();
+        var isData = Files.exists(real.resolve("PG_VERSION")) || real.toString().endsWith("-" + link.getFileName());
+        var isInUse =
+                !link.equals(data) && Files.exists(data) && data.toRealPath().startsWith(real);
+        if (isData && !isInUse && files.mayRename(real)) {
+            files.deleteTree(real);
+        }
+    }
+
+    /** The data directory; while a major upgrade or an interrupted replacement leaves none, the one that was put aside. */
+    Path lastUsed() throws IOException {
+        var candidates = new ArrayList<>(List.of(data));
+        for (var infix :
+                List.of(UpgradeDirectories.INFIX + "old-", REPLACED, UpgradeDirectories.INFIX + "rolled-back-")) {
+            candidates.addAll(ServerFiles.siblings(data, infix).reversed());
+        }
+        return candidates.stream().filter(Files::exists).findFirst().orElse(data);
+    }
+
     /**
-     * Prepares the tablespaces of a data directory that is to be built in {@code fresh}.
+     * Prepares the place and the tablespaces of a data directory that is to be built in {@code fresh}. A tablespace that an operator
+     * has moved on this host stays where it is.
      *
+     * @param locations on the source, by OID
      * @return by location, where it has to put their files
      */
-    SortedMap<Path, Path> holdings(Path fresh, Collection<Path> locations, int major) throws IOException {
+    SortedMap<Path, Path> holdings(Path fresh, Map<String, Path> locations, int major) throws IOException {
+        new DataLayout(data, files).prepare(fresh);
+        var links = Tablespaces.links(data);
         var holdings = new TreeMap<Path, Path>();
-        for (var location : locations) {
+        for (var source : locations.entrySet()) {
+            var location = Optional.ofNullable(
+                            links.get(data.resolve("pg_tblspc").resolve(source.getKey())))
+                    .filter(own -> own.isAbsolute() && Files.isDirectory(own) && !locations.containsValue(own))
+                    .orElse(source.getValue());
             tablespaces.requireUsable(location, major, all());
-            holdings.put(location, tablespaces.holding(location, fresh));
+            holdings.put(source.getValue(), tablespaces.holding(location, fresh));
         }
         return holdings;
     }

@@ -185,7 +185,7 @@ final class Installation {
         if (configuration.inherited().isEmpty()) {
             configuration.tls().deleteUnusedKey();
         }
-        altered.clean();
+        altered.clean(configuration.least(role));
         signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.StandbyOfNobody);
         signal("recovery.signal", role instanceof StartAs.PromotedAtStart);
     }

@@ -12,7 +12,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -48,7 +50,8 @@ final class LeaderHistory implements AutoCloseable {
                 AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
                 tls,
                 true,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
         sql = new Sql(target, ticker);
     }
 
@@ -75,7 +78,7 @@ final class LeaderHistory implements AutoCloseable {
      *
      * @param segment whether it has the WAL segment that was asked for, or has yet to write it. An older one may be left where it waits to
      *     be archived
-     * @param slotLost whether the standby's slot keeps nothing any more, for it fell too far behind
+     * @param slotLost whether the standby's slot keeps nothing any more, for it fell too far behind or was dropped
      */
     record Kept(boolean segment, boolean slotLost) {}
 
@@ -128,8 +131,8 @@ final class LeaderHistory implements AutoCloseable {
         return sql.ask(ANSWER, connection -> {
             try (var statement = connection.prepareStatement("""
                     SELECT coalesce(bool_or(substr(name, 9) = ?) OR bool_and(substr(name, 9) COLLATE "C" < ?), true),
-                           EXISTS (SELECT FROM pg_catalog.pg_replication_slots
-                                   WHERE slot_name = ? AND wal_status = 'lost' AND NOT active)
+                           NOT EXISTS (SELECT FROM pg_catalog.pg_replication_slots
+                                       WHERE slot_name = ? AND (active OR wal_status IS DISTINCT FROM 'lost'))
                     FROM pg_catalog.pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'
                     """)) {
                 statement.setString(1, segment);
@@ -194,18 +197,19 @@ final class LeaderHistory implements AutoCloseable {
         return sql.ask(READ, connection -> connection.getMetaData().getDatabaseMajorVersion());
     }
 
-    /** The locations of its tablespaces. */
-    Sql.Answer<List<Path>> tablespaces() {
+    /** The locations of its tablespaces, by OID. */
+    Sql.Answer<Map<String, Path>> tablespaces() {
         return sql.ask(READ, connection -> {
-            var locations = new ArrayList<Path>();
+            var locations = new TreeMap<String, Path>();
             try (var statement = connection.createStatement();
                     var rows = statement.executeQuery(
-                            "SELECT pg_catalog.pg_tablespace_location(oid) FROM pg_catalog.pg_tablespace")) {
+                            "SELECT oid, pg_catalog.pg_tablespace_location(oid) FROM pg_catalog.pg_tablespace")) {
                 while (rows.next()) {
-                    locations.add(Path.of(rows.getString(1)));
+                    locations.put(rows.getString(1), Path.of(rows.getString(2)));
                 }
             }
-            return locations.stream().filter(Path::isAbsolute).toList();
+            locations.values().removeIf(location -> !location.isAbsolute());
+            return locations;
         });
     }
 

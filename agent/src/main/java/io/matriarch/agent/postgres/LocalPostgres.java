@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
@@ -34,6 +35,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,9 @@ public final class LocalPostgres implements PostgresServer {
     private final PendingParameters pending = new PendingParameters();
     private final InstalledVersion installed;
     private final ExtensionSupply extensions;
+    private final CatalogGuard guard;
+    private final Mounts mounts;
+    private final DependencyWatch watch = new DependencyWatch();
     private volatile ServerSettings settings;
     private volatile @Nullable ServerState activity;
     private volatile boolean answered;
@@ -115,6 +120,8 @@ public final class LocalPostgres implements PostgresServer {
         quarantineDue = waiting.deadline(Duration.ZERO);
         var commands = new Commands(account, home.directory());
         working = new Sql(() -> superuser(), ticker);
+        guard = new CatalogGuard(home, working, commands, files, ticker);
+        mounts = new Mounts(home, files);
         rewind = new Rewind(commands, files, home.data());
         inspection = new DataInspection(home.data(), commands, rewind, this::programs);
         var check = new ParameterCheck(home.directory(), files, commands);
@@ -177,6 +184,32 @@ public final class LocalPostgres implements PostgresServer {
     /** Makes the certificate that clients are shown, unless it is there: a pooler needs it before there is a server. */
     public void certify() throws IOException {
         installation.certify(settings);
+    }
+
+    /** From now on repairs what Matriarch relies on, and reports by subject what it cannot repair. */
+    public void watchDependencies(BiConsumer<String, Optional<String>> report) {
+        watch.start(this::checkCatalog, this::checkLayout, report);
+    }
+
+    List<String> checkCatalog() {
+        return activity == null && postmaster.running().isPresent()
+                ? guard.check(settings, !installation.isStandby(), !handsOff)
+                : List.of();
+    }
+
+    List<String> checkLayout() {
+        try {
+            mounts.requireMounted();
+            if (postmaster.running().isEmpty()) {
+                return List.of();
+            }
+            mounts.record();
+            var problems = new ArrayList<>(new DataLayout(home.data(), files).problems());
+            WalVolume.comingMove(home.data(), settings).ifPresent(problems::add);
+            return problems;
+        } catch (IOException e) {
+            return List.of(ServerFiles.describe(e));
+        }
     }
 
     @Override
@@ -266,6 +299,7 @@ public final class LocalPostgres implements PostgresServer {
             slots.beforeStart(role instanceof StartAs.Standby);
             new WalFiles(home.data()).extendTruncated(inspection.control());
             histories.dropUnusedPlaceholders();
+            guard.suspend();
             answered = false;
             endedOnPurpose = false;
             working.hangUp();
@@ -275,6 +309,9 @@ public final class LocalPostgres implements PostgresServer {
             return parameters.start(settings, () -> {
                 installation.configure(settings, role);
                 wal.grows();
+                if (role instanceof StartAs.Primary && postmaster.fences() == fences) {
+                    guard.regainAccess(programs);
+                }
                 var started = postmaster.start(programs, fences);
                 wal.grows();
                 return started;
@@ -331,6 +368,7 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome promote(Duration patience) {
         contents = null; // a standby was brought to what is declared without its roles and databases
+        guard.suspend();
         return new Promoting(home.data(), files, installation, postmaster, processes, working, waiting)
                 .within(patience);
     }
@@ -433,7 +471,7 @@ public final class LocalPostgres implements PostgresServer {
                 expireQuarantine();
                 installation.login().observed(said, settings);
             }
-            var report = rejoining.withQuarantine(wal.complete(said, patience));
+            var report = rejoining.withQuarantine(wal.complete(explainPause(said, patience), patience));
             wal.saw(report);
             var complete = log.explaining(onItsDisks(slots.complete(report, settings, !handsOff)));
             return installed.addTo(parameters.complete(
@@ -452,6 +490,19 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public void handsOff(boolean on) {
         handsOff = on;
+    }
+
+    private PostgresReport explainPause(PostgresReport report, Duration timeout) {
+        if (!report.isReplayPaused()) {
+            return report;
+        }
+        try {
+            var ofPrimary = inspection.control().settings();
+            var exceeded = observing.ask(timeout, connection -> StandbyLimits.exceeded(connection, ofPrimary));
+            return StandbyLimits.explain(report, exceeded.toOptional().orElse(List.of()));
+        } catch (IOException unreadable) {
+            return report;
+        }
     }
 
     private void expireQuarantine() {
@@ -517,6 +568,14 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome converge() {
+        try {
+            return applyDeclarations();
+        } finally {
+            guard.resume(settings);
+        }
+    }
+
+    private Outcome applyDeclarations() {
         try {
             installation.beginDelay(settings);
         } catch (IOException e) {
@@ -590,6 +649,7 @@ public final class LocalPostgres implements PostgresServer {
     public Outcome deleteData() {
         return during(null, programs -> {
             provisioning.deleteAll();
+            mounts.forget();
             files.deleteTree(installation.configuration(settings).sockets());
             wasReplaced();
             LOG.info("deleted the data directory");
@@ -599,6 +659,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome reconfigure(ServerSettings fresh) {
+        guard.suspend();
         try {
             if (!fresh.postgresPassword().equals(settings.postgresPassword())) {
                 changeSuperuserPassword(fresh);
@@ -637,6 +698,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public void close() {
+        watch.close();
         working.close();
         observing.close();
         canaries.close();
@@ -654,6 +716,7 @@ public final class LocalPostgres implements PostgresServer {
             case Programs.Search.Found(var programs) -> {
                 activity = state;
                 try {
+                    mounts.requireMounted();
                     new AsyncArchiver(home).kill();
                     yield work.with(programs);
                 } catch (IOException e) {

@@ -275,7 +275,8 @@ final class LocalUpgrade implements UpgradeSteps {
             files.directory(fresh);
             // By it a half-made directory is deleted together with its files in tablespaces.
             files.write(fresh.resolve("PG_VERSION"), order.to() + "\n");
-            var wal = new WalVolume(files).create(settings, order.upgrade().value());
+            var wal = new WalVolume(home.data(), files)
+                    .create(settings, order.upgrade().value());
             if (wal.isPresent()) {
                 files.link(fresh.resolve("pg_wal"), wal.get());
             }

@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -60,7 +60,7 @@ final class Provisioning {
         replacement = new DataReplacement(home.data(), files);
         restore = new BackrestRestore(
                 home, account, new RestoreSources(new Repositories(home, account, Ticker.system()), inspection));
-        walVolume = new WalVolume(files);
+        walVolume = new WalVolume(home.data(), files);
     }
 
     Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress) throws IOException {
@@ -74,6 +74,7 @@ final class Provisioning {
         }
         var stamp = Quarantine.stamp(clock.instant());
         var fresh = replacement.fresh(stamp);
+        new DataLayout(home.data(), files).prepare(fresh);
         var wal = walVolume.create(settings, stamp);
         var outcome = new InitDb(commands, files, home.secrets()).into(fresh, wal, programs, settings);
         if (!(outcome instanceof Outcome.Done)) {
@@ -104,7 +105,7 @@ final class Provisioning {
             Upstream source, Upstream leader, ServerSettings settings, Programs programs, Consumer<Progress> progress)
             throws IOException {
         Sql.Answer<Fitness.Past> answer;
-        Sql.Answer<List<Path>> tablespaces;
+        Sql.Answer<Map<String, Path>> tablespaces;
         Optional<Integer> version;
         try (var history = comparison.historyOf(source)) {
             answer = history.past();
@@ -115,7 +116,7 @@ final class Provisioning {
                     tablespaces.toOptional().flatMap(_ -> history.majorVersion().toOptional());
         }
         if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs)
-                && tablespaces instanceof Sql.Answer.Value<List<Path>>(var locations))) {
+                && tablespaces instanceof Sql.Answer.Value<Map<String, Path>>(var locations))) {
             return new Outcome.Failed(source.instance() + " cannot be cloned: " + tablespaces.problem());
         }
         var there = inspection.look();
@@ -169,7 +170,7 @@ final class Provisioning {
             Upstream source,
             ServerSettings settings,
             Programs programs,
-            List<Path> locations,
+            Map<String, Path> locations,
             String stamp,
             Consumer<Progress> progress)
             throws IOException {

@@ -9,6 +9,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -115,7 +116,11 @@ final class Rejoining {
             throws IOException {
         var control = inspection.control();
         // Hard links need the file system of the WAL.
-        var aside = new DataReplacement(WalVolume.of(home.data()).orElse(home.data()), files).fresh("wal");
+        var link = home.data().resolve("pg_wal");
+        var real = (Files.isSymbolicLink(link) ? link : home.data()).toRealPath();
+        var aside = new DataReplacement(files.mayRename(real) ? real : home.data(), files).fresh("wal");
+        var layout = new DataLayout(home.data(), files);
+        var links = layout.foreignLinks();
         try (var common = new RewindWal(home.data(), aside, files, fork, control.segmentBytes())) {
             if (control.checkpoint().isAtLeast(fork)) {
                 // A checkpoint after the divergence may have removed the WAL of the last one before it.
@@ -124,6 +129,10 @@ final class Rejoining {
                 }
             }
             common.preserve();
+            // pg_rewind fails on a link where the source has a directory.
+            for (var name : links.keySet()) {
+                Files.delete(home.data().resolve(name));
+            }
             var configuration = installation.configuration(settings);
             var outcome = rewind.from(
                     configuration.connectionTo(leader) + " dbname=" + Configuration.SUPERUSER,
@@ -133,6 +142,8 @@ final class Rejoining {
                 common.putBack(inspection.control());
             }
             return outcome;
+        } finally {
+            layout.relink(links);
         }
     }
 

@@ -101,6 +101,10 @@ final class RoleConvergence {
     /** Functions of a rewind that the replication role may not call. */
     static List<String> withheld(Connection connection, RoleName replicator) throws SQLException {
         var withheld = new ArrayList<String>();
+        if (!Sql.values(connection, "SELECT pg_catalog.current_database()").contains(Convergence.MAINTENANCE.value())) {
+            // A grant in template1 would be copied to every new database.
+            return withheld;
+        }
         try (var statement = connection.prepareStatement("""
                 SELECT pg_catalog.has_function_privilege(r.oid, 'pg_catalog.' || ?, 'EXECUTE')
                 FROM pg_catalog.pg_roles r WHERE r.rolname = ?

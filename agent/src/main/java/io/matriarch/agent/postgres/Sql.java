@@ -41,11 +41,19 @@ final class Sql implements AutoCloseable {
     /** The class of SQLSTATEs. */
     private static final String NOT_AUTHORIZED = "28";
 
+    /** SQLSTATEs of a login to a database that does not exist, or does not allow connections. */
+    private static final List<String> NO_DATABASE = List.of("3D000", "55000");
+
+    private static final String TEMPLATE = "template1";
+
     private final Supplier<Target> target;
     private final Ticker ticker;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Connection connection;
     private @Nullable CompletableFuture<Connection> attempt;
+
+    /** Such a connection is closed after each question: it would block CREATE DATABASE, or DROP DATABASE of a user's. */
+    private volatile boolean inFallback;
 
     Sql(Supplier<Target> target, Ticker ticker) {
         this.target = target;
@@ -59,6 +67,7 @@ final class Sql implements AutoCloseable {
      * @param options settings of the session, as for {@code postgres -c}
      * @param replication whether it takes the commands of the replication protocol beside SQL
      * @param socket tried first, with peer authentication; TCP with the password is for when it is missing or refuses the login, and needs {@code from}
+     * @param fallbacks the databases to try if that one is missing or closed
      */
     record Target(
             NodeAddress address,
@@ -70,20 +79,26 @@ final class Sql implements AutoCloseable {
             String options,
             ServerTls.Client tls,
             boolean replication,
-            Optional<Path> socket) {
+            Optional<Path> socket,
+            List<String> fallbacks) {
 
         /** The agent's own way to its server. */
         static Target superuser(Home home, ServerSettings settings) {
-            return local(
-                    home,
-                    settings,
-                    Configuration.SUPERUSER,
-                    AgentSession.SUPERUSER_OPTIONS + AgentSession.CATALOG_ONLY);
+            var fallbacks = new ArrayList<>(List.of(TEMPLATE));
+            settings.cluster()
+                    .databases()
+                    .forEach(spec -> fallbacks.add(spec.name().value()));
+            return local(home, settings, Convergence.MAINTENANCE.value(), AgentSession.CATALOG_ONLY, fallbacks);
+        }
+
+        /** The same into a database, for its catalog. */
+        static Target catalogOf(Home home, ServerSettings settings, String database) {
+            return local(home, settings, database, AgentSession.CATALOG_ONLY, List.of());
         }
 
         /** The same into a database, with its search_path. */
         static Target inside(Home home, ServerSettings settings, String database) {
-            return local(home, settings, database, AgentSession.SUPERUSER_OPTIONS);
+            return local(home, settings, database, "", List.of());
         }
 
         /** A restored copy, by its socket alone: over TCP the member's own server might answer. */
@@ -98,7 +113,8 @@ final class Sql implements AutoCloseable {
                     AgentSession.SUPERUSER_OPTIONS + options,
                     ServerTls.Client.PLAIN,
                     false,
-                    Optional.of(socket));
+                    Optional.of(socket),
+                    database.equals(TEMPLATE) ? List.of(Convergence.MAINTENANCE.value()) : List.of());
         }
 
         /** An ordinary session on another member, as the replication role. */
@@ -113,10 +129,12 @@ final class Sql implements AutoCloseable {
                     AgentSession.OPTIONS + AgentSession.CATALOG_ONLY,
                     new ServerTls(settings, home.secrets()).towards(member),
                     false,
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
 
-        private static Target local(Home home, ServerSettings settings, String database, String options) {
+        private static Target local(
+                Home home, ServerSettings settings, String database, String options, List<String> fallbacks) {
             var port = settings.cluster().port();
             return new Target(
                     settings.address(),
@@ -125,10 +143,11 @@ final class Sql implements AutoCloseable {
                     Configuration.SUPERUSER,
                     settings.postgresPassword(),
                     Optional.of(settings.address()),
-                    options,
+                    AgentSession.SUPERUSER_OPTIONS + AgentSession.ofVersionIn(home.data()) + options,
                     ServerTls.Client.PLAIN,
                     false,
-                    Optional.of(ServerFiles.socket(home.sockets(), port)));
+                    Optional.of(ServerFiles.socket(home.sockets(), port)),
+                    fallbacks);
         }
     }
 
@@ -184,25 +203,30 @@ final class Sql implements AutoCloseable {
         try {
             return answered(deadline, question);
         } finally {
+            if (inFallback) {
+                forget();
+            }
             lock.unlock();
         }
     }
 
     /** The first column of what a statement returns, without nulls. */
     List<String> values(Duration patience, String text) throws IOException {
-        var answer = ask(patience, connection -> {
-            var values = new ArrayList<String>();
-            try (var statement = connection.createStatement()) {
-                statement.setEscapeProcessing(false);
-                if (statement.execute(text)) {
-                    for (var rows = statement.getResultSet(); rows.next(); ) {
-                        Optional.ofNullable(rows.getString(1)).ifPresent(values::add);
-                    }
+        var answer = ask(patience, connection -> values(connection, text));
+        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+    }
+
+    static List<String> values(Connection connection, String text) throws SQLException {
+        var values = new ArrayList<String>();
+        try (var statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            if (statement.execute(text)) {
+                for (var rows = statement.getResultSet(); rows.next(); ) {
+                    Optional.ofNullable(rows.getString(1)).ifPresent(values::add);
                 }
             }
-            return values;
-        });
-        return answer.toOptional().orElseThrow(() -> new IOException(answer.problem()));
+        }
+        return values;
     }
 
     private <T> Answer<T> answered(Deadline deadline, Question<T> question) {
@@ -260,14 +284,33 @@ final class Sql implements AutoCloseable {
         });
     }
 
-    private static Connection connect(Target target) throws SQLException {
+    private Connection connect(Target target) throws SQLException {
+        try {
+            inFallback = false;
+            return connect(target, target.database());
+        } catch (SQLException refused) {
+            if (NO_DATABASE.contains(String.valueOf(refused.getSQLState()))) {
+                inFallback = true;
+                for (var database : target.fallbacks()) {
+                    try {
+                        return connect(target, database);
+                    } catch (SQLException too) {
+                        refused.addSuppressed(too);
+                    }
+                }
+            }
+            throw refused;
+        }
+    }
+
+    private static Connection connect(Target target, String database) throws SQLException {
         if (target.socket().isPresent()) {
             var local = new Properties();
             local.setProperty("socketFactory", UnixSocketFactory.class.getName());
             local.setProperty("socketFactoryArg", target.socket().get().toString());
             local.setProperty("password", "");
             try {
-                return connect(target, local);
+                return connect(target, database, local);
             } catch (SQLException failed) {
                 if (target.from().isEmpty() || !isWorthTcp(translated(failed))) {
                     throw failed;
@@ -277,7 +320,7 @@ final class Sql implements AutoCloseable {
         var remote = new Properties();
         remote.setProperty("password", target.password().value());
         target.from().ifPresent(own -> remote.setProperty("localSocketAddress", own.value()));
-        return connect(target, remote);
+        return connect(target, database, remote);
     }
 
     private static boolean isWorthTcp(Answer<?> overSocket) {
@@ -285,7 +328,7 @@ final class Sql implements AutoCloseable {
                 || (overSocket instanceof Answer.Rejected<?>(var state, var _) && state.startsWith(NOT_AUTHORIZED));
     }
 
-    private static Connection connect(Target target, Properties properties) throws SQLException {
+    private static Connection connect(Target target, String name, Properties properties) throws SQLException {
         properties.setProperty("user", target.user());
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_LIMIT_SECONDS));
         properties.setProperty("socketTimeout", Integer.toString(CONNECT_LIMIT_SECONDS));
@@ -303,15 +346,14 @@ final class Sql implements AutoCloseable {
         if (!target.options().isEmpty()) {
             properties.setProperty("options", target.options());
         }
-        var database =
-                URLEncoder.encode(target.database(), StandardCharsets.UTF_8).replace("+", "%20");
+        var database = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
         // The driver compares an address with those in a certificate as text, in Java's spelling.
         var host =
                 new NodeAddress(InetAddress.ofLiteral(target.address().value()).getHostAddress());
         var url = "jdbc:postgresql://" + host.inUrl() + ":" + target.port() + "/" + database;
         var connection = DriverManager.getConnection(url, properties);
         try {
-            AgentSession.complete(connection);
+            AgentSession.complete(connection, target.options());
             return connection;
         } catch (SQLException failed) {
             abort(connection);

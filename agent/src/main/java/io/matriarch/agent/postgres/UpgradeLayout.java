@@ -12,7 +12,7 @@ record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
     private static final Path DEBIAN_DATA = Path.of("/var/lib/postgresql");
 
     /** The directories that initdb makes, but for pg_wal. */
-    private static final List<String> MADE_BY_INITDB = List.of(
+    static final List<String> MADE_BY_INITDB = List.of(
             "base",
             "global",
             "pg_commit_ts",
@@ -51,7 +51,7 @@ record UpgradeLayout(Path data, ServerFiles files, OsAccount account) {
     List<String> warnings(int from, boolean hasWalVolume) throws IOException {
         var warnings = new ArrayList<String>();
         var wal = data.resolve("pg_wal");
-        if (Files.isSymbolicLink(wal) && !hasWalVolume) {
+        if (Files.isSymbolicLink(wal) && !WalVolume.isLinkedByOperator(data) && !hasWalVolume) {
             warnings.add("the WAL moves from %s into the data directory, because pg_wal_dir is not declared"
                     .formatted(Files.readSymbolicLink(wal)));
         }

@@ -98,7 +98,8 @@ final class UpgradeRehearsal {
         var added = addedParameters(old);
         var parameters = old.carried();
         parameters.putAll(added);
-        programs.initdb(directories.fresh(), new WalVolume(files).create(settings, stamp), old.running());
+        programs.initdb(
+                directories.fresh(), new WalVolume(directories.data(), files).create(settings, stamp), old.running());
         configure(directories.fresh(), parameters);
         store(added);
         programs.check(settings.cluster().port());

@@ -241,7 +241,88 @@ class StorageIT {
             assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
             assertThat(diverged).doesNotExist();
             assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
+
+            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            herd.join(1, 2);
+            assertThat(Tablespaces.links(one.home().data()).values())
+                    .as("a clone keeps this host's location")
+                    .containsExactly(first);
+            assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
         }
+    }
+
+    @Test
+    void linksMadeAfterTheBuildSurviveRewindCloneAndRestore() throws Exception {
+        var disk = volume("disk");
+        var wal = volume("wal");
+        var log = volume("log");
+        try (var herd = withBackups(2)) {
+            var one = herd.member(1);
+            var two = herd.member(2);
+            var data = one.home().data();
+            herd.bootstrap(1);
+            files.directory(data.resolve("log"));
+            herd.join(2, 1);
+            var backups = new Backrest(one.home(), Herd.account(), Ticker.system());
+            Herd.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
+            Herd.assertDone(two.server().detach());
+            Herd.assertDone(two.server().promote(Herd.LIMIT));
+            Herd.assertDone(two.server().converge());
+            Herd.assertDone(two.server().checkpoint(false));
+            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            moveAndLink(data.resolve("pg_wal"), wal);
+            moveAndLink(data.resolve("log"), log);
+            moveAndLink(data, disk.resolve("moved"));
+
+            Herd.assertDone(one.server().rewindTo(two.asUpstream()));
+            Files.writeString(wal.resolve("notes"), "an operator's");
+            for (var clone = 0; clone < 2; clone++) {
+                herd.join(1, 2);
+                one.server().discardReplaced();
+                assertThat(one.server().checkLayout()).isEmpty();
+                assertThat(entries(disk)).containsExactly(data.toRealPath());
+                assertThat(entries(wal))
+                        .containsExactlyInAnyOrder(data.resolve("pg_wal").toRealPath(), wal.resolve("notes"));
+                Herd.assertDone(one.server().stop(Herd.LIMIT));
+            }
+
+            var restore = new OperationId("restore");
+            Herd.assertDone(backups.restore(
+                    one.settings(), restore, Restoration.to(new RecoveryTarget.EndOfBackup()), _ -> {}));
+            Herd.assertDone(one.server().takeRestored(restore));
+            Herd.assertDone(one.server().startPrimary());
+            Herd.awaitState(one, ServerState.RUNNING);
+            assertThat(data.toRealPath()).hasParent(disk);
+            assertThat(data.resolve("pg_wal").toRealPath()).hasParent(wal);
+            assertThat(data.resolve("log").toRealPath()).isEqualTo(log);
+        }
+        assertThat(disk).isEmptyDirectory();
+    }
+
+    @Test
+    void noCloneIsMadeOverAMountPointOrWithoutAVolume() throws Exception {
+        var volume = volume("volume");
+        try (var herd = Herd.of(2)) {
+            var two = herd.declare(2, Map.of("pg_data", volume.toString())).server();
+            var primary = herd.member(1).asUpstream();
+            herd.bootstrap(1);
+            herd.join(2, 1);
+            var inside = volume("volume/pgdata/old logs");
+            assertThat(two.checkLayout()).singleElement().asString().contains(inside + " is a mount point");
+            Herd.assertDone(two.stop(Herd.LIMIT));
+            assertThat(two.cloneFrom(primary, _ -> {})).asString().contains(inside + " is a mount point");
+
+            unmount();
+            assertThat(two.checkLayout()).singleElement().asString().contains(volume + ", which is not mounted");
+            assertThat(two.cloneFrom(primary, _ -> {})).asString().contains("not mounted");
+            assertThat(volume).isEmptyDirectory();
+        }
+    }
+
+    private void moveAndLink(Path directory, Path target) throws Exception {
+        copy(directory, target);
+        files.deleteTree(directory);
+        Files.createSymbolicLink(directory, target);
     }
 
     private static void copy(Path from, Path to) throws Exception {

@@ -229,7 +229,7 @@ final class UpgradeFilesTest {
     @Test
     void thePlanWarnsOfWalThatMovesAndOfDebiansPurge() throws IOException {
         var data = data("host", "data", 15);
-        Files.createSymbolicLink(data.resolve("pg_wal"), Path.of("/wal"));
+        Files.createSymbolicLink(data.resolve("pg_wal"), Path.of("/wal/matriarch-wal-pg-test-1-x"));
         var debian = new UpgradeLayout(Path.of("/var/lib/postgresql/15/unused"), FILES, ACCOUNT);
 
         assertThat(new UpgradeLayout(data, FILES, ACCOUNT).warnings(15, false))

@@ -94,6 +94,11 @@ final class UpgradeLinksIT {
         try (var servers = new UpgradingServers(15, bin(TO), Map.of())) {
             servers.build();
             var standby = servers.standby;
+            var wal = standby.home().data().resolve("pg_wal");
+            Herd.assertDone(standby.server().stop(Herd.LIMIT));
+            Files.createSymbolicLink(
+                    wal, Files.move(wal, standby.home().directory().resolve("wal")));
+            Herd.assertDone(standby.server().startStandby(servers.primary.asUpstream()));
             servers.primary.execute(
                     // FREEZE fills the visibility map, whatever the standby's feedback holds back.
                     "BEGIN; CREATE TABLE feed (id int); COPY feed FROM PROGRAM 'seq 1000' (FREEZE); COMMIT",
@@ -136,6 +141,9 @@ final class UpgradeLinksIT {
             servers.start();
             Herd.assertDone(standby.server().promote(Herd.LIMIT));
             awaitRows(standby, 1000);
+            assertThat(wal.toRealPath())
+                    .as("an operator's link")
+                    .hasParent(standby.home().directory());
             assertThat(standby.query("INSERT INTO cache DEFAULT VALUES RETURNING id"))
                     .isEqualTo("1");
         }

@@ -1,0 +1,182 @@
+package io.matriarch.agent.postgres;
+
+import static io.matriarch.agent.postgres.Herd.assertDone;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.internal.StandbyLimits;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.MetricsSpec;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.PoolMode;
+import io.matriarch.protocol.spec.PoolerSpec;
+import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
+import io.matriarch.testing.Eventually;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** SQL that takes away what Matriarch relies on (docs/dependencies.md). */
+class DependenciesIT {
+
+    @Test
+    void aPromotedStandbyRestoresWhatTheOldPrimaryNeedsToRejoin() {
+        try (var herd = Herd.streaming(2)) {
+            var one = herd.member(1);
+            var two = herd.member(2);
+            one.executeIn("template1", "DROP DATABASE postgres WITH (FORCE)", "DROP ROLE replicator");
+            herd.awaitStreaming(2, 1);
+            assertDone(two.server().detach());
+            assertDone(two.server().promote(Herd.LIMIT));
+            assertDone(two.server().converge());
+            assertThat(two.server().checkCatalog()).isEmpty();
+            assertDone(two.server().checkpoint(false));
+            assertDone(one.server().commit());
+            assertDone(one.server().kill());
+
+            for (var sql : List.of(
+                    "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC",
+                    "ALTER DATABASE postgres CONNECTION LIMIT 0",
+                    "ALTER DATABASE postgres ALLOW_CONNECTIONS false",
+                    "ALTER ROLE replicator NOLOGIN NOREPLICATION CONNECTION LIMIT 0 PASSWORD 'other' VALID UNTIL '-infinity'",
+                    "ALTER ROLE replicator SET session_preload_libraries = missing",
+                    "ALTER ROLE postgres NOLOGIN",
+                    "UPDATE pg_authid SET rolname = 'renamed' WHERE rolname = 'postgres'")) {
+                two.executeIn("template1", sql);
+                assertThat(two.server().checkCatalog()).as(sql).isEmpty();
+                assertThat(one.server().fitFor(two.asUpstream())).as(sql).isInstanceOf(Fit.Diverged.class);
+            }
+            two.execute(
+                    "SELECT pg_drop_replication_slot('pg_herd_1')",
+                    "REVOKE EXECUTE ON FUNCTION pg_read_binary_file(text), pg_control_checkpoint, set_config FROM PUBLIC, replicator",
+                    "REVOKE SELECT ON pg_tablespace, pg_replication_slots FROM PUBLIC");
+            if (two.report().version().orElseThrow() >= 170_000) {
+                two.execute(
+                        "ALTER ROLE replicator IN DATABASE postgres RESET event_triggers",
+                        "CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END'",
+                        "CREATE EVENT TRIGGER refuse ON login EXECUTE FUNCTION refuse()");
+            }
+            assertThat(two.server().checkCatalog()).isEmpty();
+            assertDone(two.server().commit());
+            assertDone(one.server().rewindTo(two.asUpstream()));
+            assertThat(one.server().fitFor(two.asUpstream())).isInstanceOf(Fit.CanStream.class);
+            assertDone(one.server().startStandby(two.asUpstream()));
+            herd.awaitStreaming(1, 2);
+        }
+    }
+
+    @Test
+    void sidecarsGetTheirAccessBackAndWhatCannotBeRepairedIsReported() throws SQLException {
+        var monitor = MetricsSpec.ROLE.name();
+        var pooler = new PoolerSpec(
+                6432,
+                PoolMode.SESSION,
+                List.of(PooledDatabase.of(Convergence.MAINTENANCE).askedBy(Optional.of(monitor))),
+                List.of());
+        var declared = ClusterSettings.defaults()
+                .withPeriphery(Periphery.NONE
+                        .withPooler(Optional.of(pooler))
+                        .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty())));
+        try (var herd = Herd.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
+            herd.bootstrap(1);
+            var one = herd.member(1);
+            var server = one.server();
+            assertThat(server.checkCatalog()).isEmpty();
+
+            server.handsOff(true);
+            one.execute("REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
+            assertThat(server.checkCatalog()).anyMatch(problem -> problem.contains("paused: GRANT CONNECT"));
+            assertThat(one.query("SELECT has_database_privilege('replicator', 'postgres', 'CONNECT')"))
+                    .isEqualTo("f");
+            server.handsOff(false);
+
+            one.execute(
+                    "DROP SCHEMA matriarch CASCADE",
+                    "DROP ROLE " + monitor,
+                    "ALTER DATABASE template1 RENAME TO other");
+            assertThat(server.checkCatalog()).singleElement().asString().contains("template1 is missing");
+            try (var connection = one.connect("postgres", monitor.value(), "monitor")) {
+                assertThat(Sql.values(connection, "SELECT name FROM matriarch.password_of(current_user)"))
+                        .containsExactly(monitor.value());
+            }
+
+            one.execute(
+                    "ALTER DATABASE other RENAME TO template1",
+                    "ALTER ROLE postgres NOLOGIN",
+                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'matriarch'",
+                    "UPDATE pg_authid SET rolsuper = false, rolname = 'renamed' WHERE rolname = 'postgres'");
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(server.checkCatalog())
+                            .singleElement()
+                            .asString()
+                            .contains("cannot log in as superuser", "matriarch restart"));
+            restartPrimary(one);
+            assertDone(server.converge());
+            assertThat(server.checkCatalog()).isEmpty();
+        }
+    }
+
+    @Test
+    void aStandbyFollowsThePrimarysLimitsWhoeverSetThem() {
+        var names = List.of(
+                "max_connections",
+                "max_locks_per_transaction",
+                "max_prepared_transactions",
+                "max_wal_senders",
+                "max_worker_processes");
+        try (var herd = Herd.streaming(2)) {
+            var primary = herd.member(1);
+            var standby = herd.member(2);
+            standby.execute("SELECT pg_wal_replay_pause()");
+            assertThat(StandbyLimits.needRestart(standby.report())).isFalse();
+            standby.execute("SELECT pg_wal_replay_resume()");
+            for (var name : names) {
+                standby.execute("ALTER SYSTEM SET %s = 105".formatted(name));
+                primary.execute("ALTER SYSTEM SET %s = 110".formatted(name));
+            }
+            primary.execute(
+                    "ALTER SYSTEM SET port = 1",
+                    "ALTER SYSTEM SET hba_file = '/missing'",
+                    "ALTER SYSTEM SET wal_level = minimal");
+            standby.execute("ALTER SYSTEM SET hot_standby = off", "ALTER SYSTEM SET primary_conninfo = ''");
+            restartPrimary(primary);
+            Eventually.within(Herd.LIMIT, () -> StandbyLimits.needRestart(standby.report()));
+            assertThat(standby.report().failure().orElseThrow()).contains(names);
+            restartStandby(herd);
+            assertThat(names)
+                    .allSatisfy(
+                            name -> assertThat(standby.query("SHOW " + name)).isEqualTo("110"));
+            assertThat(names).allMatch(primary.report().parameters().orElseThrow()::keepsOverride);
+
+            standby.execute("ALTER SYSTEM SET max_connections = 50");
+            assertThat(standby.report().parameters().orElseThrow().sentences())
+                    .anyMatch(sentence -> sentence.contains("max_connections was undone"));
+
+            primary.execute("ALTER SYSTEM RESET ALL");
+            restartPrimary(primary);
+            herd.awaitStreaming(2, 1);
+            restartStandby(herd);
+            assertThat(names)
+                    .allSatisfy(
+                            name -> assertThat(standby.query("SHOW " + name)).isEqualTo(primary.query("SHOW " + name)));
+        }
+    }
+
+    private static void restartPrimary(Herd.Animal primary) {
+        assertDone(primary.server().stop(Herd.LIMIT));
+        assertDone(primary.server().startPrimary());
+        Herd.awaitState(primary, ServerState.RUNNING);
+    }
+
+    private static void restartStandby(Herd herd) {
+        assertDone(herd.member(2).server().stop(Herd.LIMIT));
+        assertDone(herd.member(2).server().startStandby(herd.member(1).asUpstream()));
+        herd.awaitStreaming(2, 1);
+    }
+}
