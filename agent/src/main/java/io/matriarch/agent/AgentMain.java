@@ -184,6 +184,7 @@ public final class AgentMain {
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             server.certify();
+            server.watchDependencies(troubles::tell);
             var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
                     config,

@@ -56,6 +56,7 @@ final class ServerNews {
                     });
                 } else if (hasDataAgain(turn, report)) {
                     changedOnDisk(turn);
+                    RepairProgress.endBackoff(turn);
                 } else {
                     // A disk that was full when it ended may have room again.
                     turn.server = turn.server.with(d -> d.seen = report.failure()
@@ -71,14 +72,11 @@ final class ServerNews {
         }
     }
 
-    /** A step of a major upgrade has put a data directory back. */
+    /** A step of a major upgrade has put a data directory back, or its volume was mounted. */
     private static boolean hasDataAgain(Turn turn, PostgresReport report) {
-        return turn.pledge.hold().isPresent()
-                && report.system().isPresent()
-                && turn.server
-                        .directory()
-                        .filter(DataDirectory.Absent.class::isInstance)
-                        .isPresent();
+        return report.system().isPresent()
+                && turn.server.directory().isPresent()
+                && turn.server.data().isEmpty();
     }
 
     private static boolean hasNoRoom(Turn turn) {
