@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
@@ -108,6 +109,14 @@ public final class AgentFiles implements AutoCloseable {
      */
     static AgentConfig config(Path file) throws IOException {
         return AgentJson.read(Files.readString(file), AgentConfig.class);
+    }
+
+    void keep(EtcdConnection inUse) throws IOException {
+        write(AgentEtcd.FILE, AgentJson.write(inUse) + "\n");
+    }
+
+    void forgetEtcd() throws IOException {
+        Files.deleteIfExists(directory.resolve(AgentEtcd.FILE));
     }
 
     void keep(AgentConfig config) throws IOException {

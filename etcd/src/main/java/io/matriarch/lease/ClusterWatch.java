@@ -89,7 +89,8 @@ final class ClusterWatch implements LeaderWatch.Subscription {
     }
 
     /** Called by the group's thread with the reply to {@link #reads}. */
-    void onReply(EtcdReply<EtcdTransaction.Answer> reply, long nowNanos) {
+    void onReply(EtcdReply<EtcdTransaction.Answer> read, long nowNanos) {
+        var reply = LeaderTransactions.unlessMoved(read);
         WatchRule.told(reply, nowNanos - answeredNanos).ifPresent(this::tell);
         if (reply instanceof EtcdReply.Answer) {
             answeredNanos = nowNanos;

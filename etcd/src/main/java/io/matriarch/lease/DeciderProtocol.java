@@ -233,7 +233,8 @@ public final class DeciderProtocol {
                 transaction,
                 reply -> reply instanceof EtcdReply.NoSuchLease && !writes.isEmpty()
                         ? read()
-                        : new LeaseStep.Done<>(answer(reply).map(this::view)));
+                        : new LeaseStep.Done<>(
+                                answer(LeaderTransactions.unlessMoved(reply)).map(this::view)));
     }
 
     private DeciderView view(EtcdTransaction.Answer answer) {

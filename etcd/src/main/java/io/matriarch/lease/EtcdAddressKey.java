@@ -4,6 +4,8 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchResponse;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.lease.internal.Residence;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.Ticker;
@@ -50,17 +52,23 @@ public final class EtcdAddressKey implements AddressKey {
 
     /** In an external etcd the key is below the cluster's prefix, to which its user may be confined. */
     public static EtcdAddressKey of(AgentConfig config, EtcdAdmission admission, Ticker ticker) {
+        return of(config, config.etcdEndpoints(), admission, ticker);
+    }
+
+    /** The same with other endpoints than those of {@code config}. */
+    public static EtcdAddressKey of(
+            AgentConfig config, List<String> endpoints, EtcdAdmission admission, Ticker ticker) {
         var namespace = config.settings().namespace();
         var self = config.instance();
         return config.settings().usesExternalEtcd()
                 ? new EtcdAddressKey(
-                        config.etcdEndpoints(),
+                        endpoints,
                         admission,
                         LeaderKeys.of(namespace, self.cluster()).named("address"),
                         namespace,
                         self,
                         ticker)
-                : new EtcdAddressKey(config.etcdEndpoints(), admission, namespace, self, ticker);
+                : new EtcdAddressKey(endpoints, admission, namespace, self, ticker);
     }
 
     private EtcdAddressKey(
@@ -76,6 +84,11 @@ public final class EtcdAddressKey implements AddressKey {
         this.epochKey = LeaderKeys.of(namespace, self.cluster()).epoch();
         this.self = self.value();
         this.heardNanos = ticker.nanos();
+    }
+
+    /** Connects to other endpoints, or with other credentials. Calls go there once the result is run. */
+    public Runnable connect(EtcdConnection next) {
+        return channels.connect(next, ticker);
     }
 
     @Override
@@ -121,13 +134,23 @@ public final class EtcdAddressKey implements AddressKey {
         return known;
     }
 
+    /** A read is never older than what was known before it was sent, unless it comes from another etcd or a restored one. */
+    private synchronized AddressSight seeRead(AddressSight read, long knownRevision) {
+        if (read.revision() < knownRevision) {
+            seen = Optional.empty();
+        }
+        return see(read);
+    }
+
     @Override
     public Optional<AddressSight> look(Duration patience) {
+        long known = seen().map(AddressSight::revision).orElse(0L);
         var request = EtcdWire.request(LeaderTransactions.readOne(key));
         var reply =
                 channels.ask(Budget.of(ticker, patience), (channel, limit) -> EtcdCalls.txn(channel, request, limit));
         return reply instanceof EtcdReply.Answer<EtcdTransaction.Answer>(var answer)
-                ? Optional.of(see(new AddressSight(LeaderTransactions.one(answer), answer.revision(), ticker.nanos())))
+                ? Optional.of(seeRead(
+                        new AddressSight(LeaderTransactions.one(answer), answer.revision(), ticker.nanos()), known))
                 : Optional.empty();
     }
 
@@ -157,11 +180,15 @@ public final class EtcdAddressKey implements AddressKey {
         var request = EtcdWire.request(new EtcdTransaction(
                 List.of(condition, new Condition.Says(epochKey, new EpochRecord(record.epoch(), self).text())),
                 List.of(new Operation.Write(key, record.text(), leaseId)),
-                List.of()));
+                List.of(new Operation.Read(epochKey))));
         return switch (channels.ask(budget, (channel, limit) -> EtcdCalls.beat(channel, leaseId, request, limit))) {
             case EtcdReply.Answer<LeaseStep.Beat>(var beat) -> {
                 if (!beat.answer().succeeded()) {
-                    yield Outcome.REFUSED;
+                    yield LeaderTransactions.one(beat.answer())
+                                    .flatMap(Residence::whyElsewhere)
+                                    .isPresent()
+                            ? Outcome.SILENT
+                            : Outcome.REFUSED;
                 }
                 forget(beat.answer().revision(), budget);
                 yield Outcome.WRITTEN;

@@ -1,6 +1,8 @@
 package io.matriarch.lease;
 
+import io.matriarch.lease.internal.MemberSession;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.runtime.Ticker;
 import io.matriarch.runtime.internal.HostAliases;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -39,6 +41,18 @@ public final class EtcdAdmission {
 
     void keepAddressesIn(Path directory, HostAliases.Resolver resolver) {
         addresses = name -> new EtcdAddresses(name, resolver, Optional.of(directory));
+    }
+
+    /** Connects to nothing yet. */
+    public MemberSession open(String url, Ticker ticker) {
+        return GrpcMemberSession.open(url, this, ticker);
+    }
+
+    /** Other credentials, with the same record of addresses. */
+    EtcdAdmission with(EtcdAccess other) {
+        var admission = new EtcdAdmission(other);
+        admission.addresses = addresses;
+        return admission;
     }
 
     EtcdAddresses addressesOf(String name) {

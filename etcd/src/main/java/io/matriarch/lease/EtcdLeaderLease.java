@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
@@ -48,6 +49,11 @@ public final class EtcdLeaderLease implements LeaderLease {
     /** The leader key of another instance, over the same connections. Closing either closes both. */
     public EtcdLeaderLease forInstance(String namespace, InstanceId other) {
         return new EtcdLeaderLease(channels, namespace, other, ticker);
+    }
+
+    /** Connects to other endpoints, or with other credentials. Calls go there once the result is run. */
+    public Runnable connect(EtcdConnection next) {
+        return channels.connect(next, ticker);
     }
 
     @Override

@@ -29,6 +29,7 @@ final class EtcdMember {
     private final List<ClientInterceptor> interceptors;
     private final AtomicReference<@Nullable Connection> open = new AtomicReference<>();
     private volatile boolean failing;
+    private volatile boolean closed;
 
     /**
      * One that was opened by {@code access}.
@@ -92,6 +93,9 @@ final class EtcdMember {
         }
         var fresh = newConnection();
         open.set(fresh);
+        if (closed) {
+            fresh.channel.shutdownNow();
+        }
         if (current != null) {
             current.channel.shutdown();
         }
@@ -135,7 +139,7 @@ final class EtcdMember {
             // Not shutdownNow: calls of other threads on it end by their own deadlines.
             connection.channel.shutdown();
         }
-        if (!failing) {
+        if (!failing && !closed) {
             failing = true;
             LOG.warn(
                     "etcd at {} {}: {}",
@@ -146,6 +150,7 @@ final class EtcdMember {
     }
 
     void close() {
+        closed = true;
         var current = open.getAndSet(null);
         if (current != null) {
             current.channel.shutdownNow();

@@ -1,5 +1,6 @@
 package io.matriarch.lease;
 
+import io.matriarch.lease.internal.Residence;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import java.util.Optional;
@@ -39,6 +40,11 @@ public record LeaderSnapshot(
     /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */
     Optional<String> primaryAhead() {
         return ahead.map(Stored::value).filter(name -> !name.isEmpty());
+    }
+
+    /** Present during and after a move to another etcd: then these keys say nothing about the cluster. */
+    Optional<String> whyElsewhere() {
+        return epoch.flatMap(Residence::whyElsewhere);
     }
 
     long aheadRevision() {

@@ -131,6 +131,16 @@ public final class LeaderTransactions {
                 answer.read().stream().skip(3).findFirst().flatMap(ahead -> ahead));
     }
 
+    /** A reply that begins with the keys of {@link #read}; silence if the cluster is in another etcd. */
+    static EtcdReply<EtcdTransaction.Answer> unlessMoved(EtcdReply<EtcdTransaction.Answer> reply) {
+        return reply instanceof EtcdReply.Answer<EtcdTransaction.Answer>(var answer)
+                ? snapshot(answer)
+                        .whyElsewhere()
+                        .<EtcdReply<EtcdTransaction.Answer>>map(EtcdReply.Silence::new)
+                        .orElse(reply)
+                : reply;
+    }
+
     /** The leader key may hold a {@code patroni_name}. If {@link #take} wrote it, the epoch key has the same revision and the instance's id. */
     private static Optional<Stored> withId(Stored leader, Stored epoch) {
         return leader.modRevision() != epoch.modRevision() || epoch.value().endsWith(" " + leader.value())

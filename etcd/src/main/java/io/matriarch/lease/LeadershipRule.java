@@ -27,7 +27,8 @@ final class LeadershipRule {
      */
     static Verdict mayTake(LeaderSnapshot seen, String self, Epoch epoch, Optional<Long> revokedAt) {
         if (seen.recorded().isEmpty()) {
-            return new Verdict.MayNot(new LeaderLease.Acquisition.Unknown("cannot parse the epoch key"));
+            return new Verdict.MayNot(
+                    new LeaderLease.Acquisition.Unknown(seen.whyElsewhere().orElse("cannot parse the epoch key")));
         }
         var recorded = seen.recorded().get();
         if (epoch.isBefore(recorded.epoch())
@@ -100,6 +101,9 @@ final class LeadershipRule {
      */
     static LeaderLease.Renewal renewal(
             LeaderSnapshot seen, String self, LeaderLease.LeaseHandle lease, long remaining) {
+        if (seen.whyElsewhere().isPresent()) {
+            return new LeaderLease.Renewal.Unknown(seen.whyElsewhere().get());
+        }
         var isGone = remaining <= 0 || !seen.isLedBy(self, lease.leaseId());
         if (isGone && isBefore(seen, lease.epoch())) {
             return new LeaderLease.Renewal.Forgotten("etcd has lost the record of epoch " + lease.epoch());
