@@ -16,13 +16,9 @@ import io.matriarch.agent.sidecar.AddressKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
 import io.matriarch.agent.sidecar.SidecarKeeper;
 import io.matriarch.agent.sidecar.Troubles;
-import io.matriarch.lease.EtcdAddressKey;
-import io.matriarch.lease.EtcdAdmission;
-import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Carriers;
 import io.matriarch.runtime.Pause;
@@ -130,32 +126,24 @@ public final class AgentMain {
         var waiting = new Waiting(ticker, Pause.real());
         var troubles = new Troubles();
         var gone = new CountDownLatch(1);
-        var admission = new EtcdAdmission(config.etcdAccess().orElse(EtcdAccess.OPEN));
-        admission.keepAddressesIn(AgentFiles.directory(base, config.instance()));
-        try (var lease = new EtcdLeaderLease(
-                        config.etcdEndpoints(), admission, config.settings().namespace(), config.instance(), ticker);
-                var files = open(config, usual, replaced, lease, waiting);
-                var _ = Takeover.ifPlanned(config, usual, files, lease, account, waiting)) {
+        try (var dcs = new AgentEtcd(config, troubles, ticker);
+                var files = open(config, usual, replaced, dcs.lease(), waiting);
+                var _ = Takeover.ifPlanned(config, usual, files, dcs.lease(), account, waiting)) {
             giveTo(account, usual.directory());
             var location = DataLocation.choose(
                     usual, config.settings().value(NamedSetting.DATA).map(Path::of), account);
             troubles.tell(
                     "pg_data",
                     location.problem().map(problem -> AgentReport.ADVICE + config.instance() + ": " + problem));
-            return run(config, location.home(), files, lease, admission, troubles, gone);
+            dcs.start(files);
+            return run(config, location.home(), files, dcs, troubles, gone);
         } finally {
             gone.countDown();
         }
     }
 
     private static int run(
-            AgentConfig config,
-            Home home,
-            AgentFiles files,
-            LeaderLease lease,
-            EtcdAdmission admission,
-            Troubles troubles,
-            CountDownLatch gone)
+            AgentConfig config, Home home, AgentFiles files, AgentEtcd dcs, Troubles troubles, CountDownLatch gone)
             throws IOException, InterruptedException {
         var ticker = Ticker.system();
         var account = account();
@@ -172,9 +160,8 @@ public final class AgentMain {
                         InstantSource.system());
                 var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data(), agent), waiting);
                 var sidecars = new SidecarKeeper(home.directory(), account, waiting, troubles);
-                var claims = EtcdAddressKey.of(config, admission, ticker);
-                var address = new AddressKeeper(config.instance(), claims, ticker, troubles);
-                var etcd = new EtcdUpkeep(lease, claims::compacts, troubles, ticker, Pause.real());
+                var address = new AddressKeeper(config.instance(), dcs.addressKey(), ticker, troubles);
+                var etcd = new EtcdUpkeep(dcs.lease(), dcs.addressKey()::compacts, troubles, ticker, Pause.real());
                 var callbacks = new CallbackRunner(config.instance(), home.directory(), account, troubles);
                 var poolers = new PoolerExporter(home.directory(), waiting, troubles);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
@@ -190,8 +177,8 @@ public final class AgentMain {
                     files,
                     server,
                     backups,
-                    lease,
-                    admission,
+                    dcs.lease(),
+                    dcs::configure,
                     guardian,
                     new Around(
                             sidecars,
@@ -214,6 +201,7 @@ public final class AgentMain {
             })));
             if (end == AgentLoop.End.RETIRED && !signalled.get()) {
                 // The instance has left its cluster.
+                files.forgetEtcd();
                 files.disableStartAtBoot();
                 backups.integrity().ifPresent(IntegrityWork::dropAll);
             }

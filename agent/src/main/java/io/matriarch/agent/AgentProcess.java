@@ -11,10 +11,8 @@ import io.matriarch.agent.tls.CertificateWatch;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.failover.Timings;
-import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
@@ -46,7 +44,7 @@ final class AgentProcess {
     private final PostgresServer server;
     private final Backups backups;
     private final LeaderLease lease;
-    private final EtcdAdmission admission;
+    private final Consumer<AgentConfig> etcdSettings;
     private final Guardian guardian;
     private final Around around;
     private final Path walDirectory;
@@ -61,7 +59,7 @@ final class AgentProcess {
     private final OrchestratorCalls calls;
 
     /**
-     * @param admission by what etcd lets {@code lease} in
+     * @param etcdSettings takes the endpoints and credentials for {@code lease} from each configuration
      * @param walDirectory pg_wal of the server
      * @param build which jar runs, for those who replace it
      */
@@ -71,7 +69,7 @@ final class AgentProcess {
             PostgresServer server,
             Backups backups,
             LeaderLease lease,
-            EtcdAdmission admission,
+            Consumer<AgentConfig> etcdSettings,
             Guardian guardian,
             Around around,
             Path walDirectory,
@@ -83,7 +81,7 @@ final class AgentProcess {
         this.server = server;
         this.backups = backups;
         this.lease = lease;
-        this.admission = admission;
+        this.etcdSettings = etcdSettings;
         this.guardian = guardian;
         this.around = around;
         this.walDirectory = walDirectory;
@@ -147,7 +145,7 @@ final class AgentProcess {
                         server.handsOff(state.config().keepsHandsOff());
                         snapshot.set(seen(state, publisher));
                         https.consider(state.config());
-                        admission.renew(state.config().etcdAccess().orElse(EtcdAccess.OPEN));
+                        etcdSettings.accept(state.config());
                         around.consider(state, ticker.nanos());
                         upgrades.consider(state);
                         integrity.ifPresent(link -> link.consider(state));

@@ -102,7 +102,7 @@ class AgentProcessTest {
                     server,
                     new Backrest(Home.below(base, AgentWorld.SELF, List.of()), OsAccount.ofThisProcess(), ticker),
                     lease,
-                    new EtcdAdmission(EtcdAccess.OPEN),
+                    _ -> {},
                     guardian,
                     new Around(
                             sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), troubles),
