@@ -192,7 +192,7 @@ final class ChangeProgress {
      */
     private boolean hasLedOn(InstanceId leader, LeadershipChange.Failover change) {
         var isSaid = change.affirmedAt()
-                .flatMap(then -> seen.affirmedAt().filter(last -> last > then))
+                .flatMap(then -> seen.affirmedAt().filter(last -> !last.equals(then)))
                 .filter(_ -> seen.recordedEpoch().isBefore(change.epoch()))
                 // A successor that was given up before may have said so itself, in the epoch of that try.
                 .filter(_ -> !seen.isHeldBy(change.to()))
