@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  sudo matriarch prepare --patroni http://10.10.10.11:8008",
             "",
             "Runs on the orchestrator's machine. It checks all hosts before it changes any, can be repeated,"
-                    + " and never touches an existing PostgreSQL cluster or etcd."
+                    + " and never touches an existing PostgreSQL cluster, or an etcd that it has not set up."
         })
 public final class PrepareCommand implements Subcommand, Callable<Integer> {
 
@@ -60,19 +60,26 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
             description = "Trust and record the SSH keys of hosts that are not known yet. Changed keys are refused.")
     private boolean acceptNewHostKeys;
 
+    @Option(
+            names = "--remove-etcd-members",
+            description = "Remove the etcd members that are not in the inventory's group etcd.")
+    private boolean removeEtcdMembers;
+
     @Override
     public Integer call() throws InterruptedException {
         var shell = shared.shell();
         Prepare.Result result;
         try {
-            result = Prepare.run(new Prepare.Request(
-                    shared.options(),
-                    source(shell),
-                    dryRun,
-                    acceptNewHostKeys,
-                    shell::say,
-                    WallClock.system(),
-                    shell.sleeper()));
+            result = Prepare.run(
+                    new Prepare.Request(
+                            shared.options(),
+                            source(shell),
+                            dryRun,
+                            acceptNewHostKeys,
+                            shell::say,
+                            WallClock.system(),
+                            shell.sleeper()),
+                    removeEtcdMembers);
         } catch (IOException failed) {
             throw CliFailure.failed("cannot use a temporary file: " + failed);
         }

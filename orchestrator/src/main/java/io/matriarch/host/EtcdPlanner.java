@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Plans the inventory's etcd group. A new cluster is bootstrapped only where no member has any trace of an etcd: new members beside
- * existing ones could form a second cluster. An existing configuration file is never rewritten.
+ * existing ones could form a second cluster. {@link EtcdMembership} plans those.
  *
  * @param members every host of the group
  * @param surveyed the hosts that could be surveyed, members or not
@@ -57,10 +57,14 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
             return refuse(
                     host,
                     "the host has no etcd, but other hosts of the group etcd have one",
-                    "add it with etcdctl member add, as \"Adding or replacing an etcd member\" in docs/hosts.md describes");
+                    "prepare adds members only to an etcd that it has set up and that answers with a quorum; see docs/etcd.md");
         }
         return run(
-                host, Plan.of(new Step.WriteFile(new RootFile(CONFIG_FILE, "644", configuration(host.spec())), true)));
+                host,
+                Plan.of(new Step.WriteFile(
+                        new RootFile(
+                                CONFIG_FILE, "644", configuration(host.spec(), initialCluster(), "new", encrypts())),
+                        true)));
     }
 
     /** Configuration files of {@code prepare} alone do not count: an interrupted run leaves those. */
@@ -72,7 +76,25 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
                         .anyMatch(facts -> facts.has("etcd", "data") || (!isConfigured(facts) && hasAnyEtcd(facts)));
     }
 
+    /** For a host that {@code members} already include. */
+    static List<Step> join(HostSpec host, List<EtcdMembership.Member> members, boolean encrypted) {
+        var cluster = members.stream()
+                .map(member -> name(member.host()) + "=" + member.peerUrl())
+                .collect(Collectors.joining(","));
+        return List.of(
+                new Step.WriteFile(
+                        new RootFile(CONFIG_FILE, "644", configuration(host, cluster, "existing", encrypted)), true),
+                new Step.StartUnit(UNIT));
+    }
+
     private static Plan run(SurveyedHost host, Plan configuration) {
+        var facts = host.facts();
+        var plan = install(host, configuration);
+        var runs = facts.isEnabled(UNIT) && facts.isInState(UNIT, "active", "activating");
+        return runs || !facts.hasSystemd() ? plan : plan.and(Plan.of(new Step.StartUnit(UNIT)));
+    }
+
+    static Plan install(SurveyedHost host, Plan configuration) {
         var facts = host.facts();
         if (!facts.hasSystemd()) {
             return refuse(host, "the host does not run systemd", "set etcd up by hand, as docs/hosts.md describes");
@@ -85,15 +107,14 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
         if (!facts.has("checksum", UNIT_FILE)) {
             plan = plan.and(Plan.of(new Step.WriteFile(new RootFile(UNIT_FILE, "644", Resources.ETCD_UNIT), true)));
         }
-        var runs = facts.isEnabled(UNIT) && facts.isInState(UNIT, "active", "activating");
-        return runs ? plan : plan.and(Plan.of(new Step.StartUnit(UNIT)));
+        return plan;
     }
 
     private static Plan refuse(SurveyedHost host, String message, String remedy) {
         return Plan.of(Finding.error(host.name(), "etcd", message, remedy));
     }
 
-    private String configuration(HostSpec member) {
+    private static String configuration(HostSpec member, String cluster, String state, boolean encrypted) {
         return """
                 # Written once by matriarch prepare, which does not change it afterwards.
                 ETCD_NAME=%s
@@ -103,19 +124,20 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
                 ETCD_LISTEN_PEER_URLS=%s
                 ETCD_INITIAL_ADVERTISE_PEER_URLS=%s
                 ETCD_INITIAL_CLUSTER=%s
-                ETCD_INITIAL_CLUSTER_STATE=new
+                ETCD_INITIAL_CLUSTER_STATE=%s
                 ETCD_INITIAL_CLUSTER_TOKEN=matriarch
                 ETCD_AUTO_COMPACTION_MODE=periodic
                 ETCD_AUTO_COMPACTION_RETENTION=1h
                 %s""".formatted(
-                        name(member),
+                        name(member.name()),
                         DATA_DIRECTORY,
-                        listening(clientUrl(member)),
-                        listening(clientUrl(member)),
-                        peerUrl(member),
-                        peerUrl(member),
-                        initialCluster(),
-                        encrypts() ? EtcdCertificates.SETTINGS : "");
+                        listening(clientUrl(member), encrypted),
+                        listening(clientUrl(member), encrypted),
+                        peerUrl(member, encrypted),
+                        peerUrl(member, encrypted),
+                        cluster,
+                        state,
+                        encrypted ? EtcdCertificates.SETTINGS : "");
     }
 
     /** A new cluster has TLS, unless an interrupted run of an earlier release has configured a member without it. */
@@ -131,18 +153,18 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
         return step instanceof Step.WriteFile(var file, var _) && file.text().contains(EtcdCertificates.SETTINGS);
     }
 
-    private String listening(String url) {
-        return encrypts() ? url.replaceFirst("^http:", "https:") : url;
+    private static String listening(String url, boolean encrypted) {
+        return encrypted ? url.replaceFirst("^http:", "https:") : url;
     }
 
     private String initialCluster() {
         return members.stream()
-                .map(member -> name(member) + "=" + peerUrl(member))
+                .map(member -> name(member.name()) + "=" + peerUrl(member, encrypts()))
                 .collect(Collectors.joining(","));
     }
 
-    private static String name(HostSpec member) {
-        return "etcd-" + member.name().replace(':', '-');
+    static String name(String address) {
+        return "etcd-" + address.replace(':', '-');
     }
 
     /** As the inventory declares it, with {@code http}. */
@@ -150,8 +172,8 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
         return url(member, member.etcd().map(EtcdPorts::client).orElseThrow());
     }
 
-    private String peerUrl(HostSpec member) {
-        return listening(url(member, member.etcd().map(EtcdPorts::peer).orElseThrow()));
+    static String peerUrl(HostSpec member, boolean encrypted) {
+        return listening(url(member, member.etcd().map(EtcdPorts::peer).orElseThrow()), encrypted);
     }
 
     private static String url(HostSpec member, int port) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Asks a member of etcd for its status over HTTP, since the quota is published only in {@code /metrics}. It only reads. */
 record EtcdProbe(EtcdAccess access) {
 
-    private HttpCall member(String url) throws IOException {
+    HttpCall member(String url) throws IOException {
         return new HttpCall(
                 url, Optional.empty(), access.encrypts() ? Optional.of(EtcdTls.of(access)) : Optional.empty());
     }
@@ -135,7 +135,7 @@ record EtcdProbe(EtcdAccess access) {
                 readError);
     }
 
-    private static String error(HttpCall.Response answer) throws IOException {
+    static String error(HttpCall.Response answer) throws IOException {
         return answer.body().startsWith("{")
                 ? answer.json().path("message").asText()
                 : "HTTP status %d: %s"

@@ -3,11 +3,13 @@ package io.matriarch.host;
 import io.matriarch.host.CertificateChecks.Named;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Sleeper;
 import io.matriarch.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +53,16 @@ record EtcdSurvey(Installation installation, Topology topology) {
 
     List<EtcdStatus> statuses() {
         return groups().stream().flatMap(group -> group.statuses().stream()).toList();
+    }
+
+    /** For the only group of an inventory; empty if the certificates for it are unreadable. */
+    Optional<EtcdAdministration> administration(InstantSource clock, Sleeper sleeper) {
+        var group = groups().getFirst();
+        var answering = group.statuses().stream()
+                .filter(EtcdStatus.Answering.class::isInstance)
+                .map(EtcdStatus::url)
+                .toList();
+        return group.probe().map(probe -> new EtcdAdministration(answering, probe, clock, sleeper));
     }
 
     static String host(String url) {

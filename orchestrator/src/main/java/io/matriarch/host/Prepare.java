@@ -3,6 +3,7 @@ package io.matriarch.host;
 import static io.matriarch.host.Installation.ORCHESTRATOR;
 
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.ssh.ShellSession;
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,7 @@ public final class Prepare {
     private static final Duration ETCD_START_TIMEOUT = Duration.ofSeconds(60);
 
     private final Request request;
+    private final boolean removesEtcdMembers;
     private final Installation installation;
     private final Topology declared;
     private final Topology topology;
@@ -68,7 +71,8 @@ public final class Prepare {
     /** Text for one of the orchestrator's own files, which it either replaces or is appended to. */
     private record LocalStep(String description, Path file, Secret text, boolean replaces) {}
 
-    private Prepare(Request request, Installation installation, HostKeyTrust trust) {
+    private Prepare(Request request, boolean removesEtcdMembers, Installation installation, HostKeyTrust trust) {
+        this.removesEtcdMembers = removesEtcdMembers;
         this.request = request;
         this.installation = installation;
         this.trust = trust;
@@ -77,6 +81,11 @@ public final class Prepare {
     }
 
     public static Result run(Request request) throws IOException, InterruptedException {
+        return run(request, false);
+    }
+
+    /** @param removesEtcdMembers whether to remove the members that are not in the group {@code etcd} */
+    public static Result run(Request request, boolean removesEtcdMembers) throws IOException, InterruptedException {
         var options = request.options();
         var findings = new ArrayList<Finding>();
         var installation = Installation.load(options.config(), options.environment(), findings);
@@ -86,7 +95,7 @@ public final class Prepare {
         var logins = new Logins(
                 installation.get().ssh(), options, Account.invoking(options.environment()), new ConcurrentHashMap<>());
         try (var trust = new HostKeyTrust(logins, request.acceptNewHostKeys())) {
-            return new Prepare(request, installation.get(), trust).run();
+            return new Prepare(request, removesEtcdMembers, installation.get(), trust).run();
         }
     }
 
@@ -108,14 +117,30 @@ public final class Prepare {
             findings.add(jumpHost.get());
             return result(Stage.REFUSED, 0);
         }
-        var answering = answeringEtcd();
-        var plans = plan(present.orElseGet(() -> newKey.orElseThrow().publicKey()), answering);
-        var certificates = planCertificates(plans, answering);
-        var local = localSteps(newKey.stream().toList(), certificates.clients());
+        return run(
+                present.orElseGet(() -> newKey.orElseThrow().publicKey()),
+                newKey.stream().toList());
+    }
+
+    private Result run(String publicKey, List<SshKeys.NewKey> newKeys) throws IOException, InterruptedException {
+        var etcd = declared.etcdHosts().isEmpty()
+                ? Optional.<EtcdAdministration>empty()
+                : new EtcdSurvey(installation, topology).administration(request.clock(), request.sleeper());
+        var answering = etcd.stream()
+                .flatMap(found -> found.urls().stream())
+                .map(EtcdSurvey::host)
+                .collect(Collectors.toSet());
+        var hosts = survey(publicKey, answering);
+        var members = etcd.map(found -> planMembers(found, hosts)).orElse(EtcdMembership.Changes.NONE);
+        findings.addAll(members.findings());
+        var plans = plan(publicKey, hosts, answering, members);
+        var certificates = planCertificates(plans, answering, members);
+        var local = localSteps(newKeys, certificates.clients());
         var starts = plans.stream().map(host -> host.steps(true)).toList();
         var phases = List.of(plans.stream().map(host -> host.steps(false)).toList(), certificates.hosts(), starts);
         var remote = phases.stream().flatMap(List::stream).toList();
         var count = local.size()
+                + members.steps().size()
                 + remote.stream().mapToInt(host -> host.steps().size()).sum();
         if (Finding.anyError(findings)) {
             return result(Stage.REFUSED, count);
@@ -126,13 +151,21 @@ public final class Prepare {
                     .sorted(Comparator.comparing(host -> host.host().address()))
                     .forEach(
                             host -> host.steps().forEach(step -> say(host.host().name(), step.description())));
+            members.steps().forEach(step -> say("etcd", step.description()));
             return result(Stage.PLANNED, count);
         }
         findings.clear();
+        findings.addAll(members.findings());
         if (!apply(local) || !phases.stream().allMatch(this::applyOnHosts)) {
             return result(Stage.INCOMPLETE, count);
         }
-        if (starts.stream().anyMatch(host -> !host.steps().isEmpty())) {
+        for (var change : members.steps()) {
+            if (!apply(change, etcd.orElseThrow())) {
+                return result(Stage.INCOMPLETE, count);
+            }
+        }
+        if (!members.steps().isEmpty()
+                || starts.stream().anyMatch(host -> !host.steps().isEmpty())) {
             awaitEtcd();
         }
         request.progress().accept("checking the result");
@@ -156,21 +189,23 @@ public final class Prepare {
         etcdClients.forEach((url, text) -> {
             var file = installation.etcdClientFiles().file(url);
             var description = Files.exists(file)
-                    ? "renew the etcd client certificate %s; agents receive it when the server restarts"
+                    ? "renew the etcd client certificate %s; agents receive it with the next apply"
                     : "issue the etcd client certificate %s";
             steps.add(new LocalStep(description.formatted(file), file, text, true));
         });
         return steps;
     }
 
-    private EtcdCertificates.Changes planCertificates(List<PreparePlan> plans, Set<String> answering) {
+    private EtcdCertificates.Changes planCertificates(
+            List<PreparePlan> plans, Set<String> answering, EtcdMembership.Changes membership) {
         if (Finding.anyError(findings)) {
             return EtcdCertificates.Changes.NONE;
         }
         var created = plans.stream()
                 .filter(host -> host.plan().steps().stream().anyMatch(EtcdPlanner::enablesTls))
                 .map(host -> host.host().spec())
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        membership.starting().filter(EtcdMembership.Join::encrypted).forEach(join -> created.add(join.host()));
         var members =
                 new EtcdCertificateSurvey(installation, trust, findings::add).members(declared, answering, created);
         var changes = new EtcdCertificates(request.clock().instant(), SecureChance.system())
@@ -179,17 +214,35 @@ public final class Prepare {
         return changes;
     }
 
-    private List<PreparePlan> plan(String publicKey, Set<String> answering) {
+    private List<SurveyedHost> survey(String publicKey, Set<String> answering) {
         var members = etcdMembers();
         var probe = new HostProbe(installation.layout(), Optional.of(publicKey), request.clock());
         // An etcd that answers needs nothing, and its hosts may belong to others.
         var needed = topology.hosts().stream()
                 .filter(host -> host.runsPostgres() || (members.contains(host) && !answering.contains(host.name())))
                 .toList();
-        var hosts = Parallel.map(needed, host -> survey(host, probe)).stream()
+        return Parallel.map(needed, host -> survey(host, probe)).stream()
                 .flatMap(Optional::stream)
                 .toList();
-        var plans = PreparePlan.of(installation.layout(), publicKey, hosts, members, answering);
+    }
+
+    private EtcdMembership.Changes planMembers(EtcdAdministration etcd, List<SurveyedHost> hosts) {
+        if (etcdMembers().isEmpty() && removesEtcdMembers) {
+            findings.add(Finding.error(
+                    "etcd",
+                    "members",
+                    "prepare does not manage an etcd that matriarch.etcd names",
+                    "use etcdctl member remove"));
+        }
+        return etcdMembers().isEmpty() || Finding.anyError(findings)
+                ? EtcdMembership.Changes.NONE
+                : etcd.plan(etcdMembers(), hosts, removesEtcdMembers);
+    }
+
+    private List<PreparePlan> plan(
+            String publicKey, List<SurveyedHost> hosts, Set<String> answering, EtcdMembership.Changes membership) {
+        var joining = membership.starting().map(EtcdMembership.Join::host).toList();
+        var plans = PreparePlan.of(installation.layout(), publicKey, hosts, etcdMembers(), answering, joining);
         plans.forEach(host -> findings.addAll(host.plan().findings()));
         Parallel.map(plans, this::checkPackages).forEach(finding -> finding.ifPresent(findings::add));
         return plans;
@@ -199,17 +252,6 @@ public final class Prepare {
     private List<HostSpec> etcdMembers() {
         var etcd = installation.config().etcd();
         return EtcdTls.isConfigured(etcd) || etcd.login().isPresent() ? List.of() : topology.etcdHosts();
-    }
-
-    private Set<String> answeringEtcd() {
-        if (declared.etcdHosts().isEmpty()) {
-            return Set.of();
-        }
-        return new EtcdSurvey(installation, topology)
-                .statuses().stream()
-                        .filter(EtcdStatus.Answering.class::isInstance)
-                        .map(status -> EtcdSurvey.host(status.url()))
-                        .collect(Collectors.toSet());
     }
 
     private Optional<SurveyedHost> survey(HostSpec host, HostProbe probe) {
@@ -281,6 +323,58 @@ public final class Prepare {
             }
         }
         return Optional.empty();
+    }
+
+    private boolean apply(EtcdMembership.Change change, EtcdAdministration etcd) throws InterruptedException {
+        say("etcd", change.description());
+        try {
+            switch (change) {
+                case EtcdMembership.Join join -> {
+                    if (applyOnHosts(List.of(new HostSteps(join.host(), etcd.addLearner(join))))) {
+                        etcd.promote(join.host());
+                    }
+                }
+                case EtcdMembership.Remove(var member) -> {
+                    etcd.remove(member);
+                    stopRemoved(member);
+                }
+            }
+        } catch (IOException failed) {
+            findings.add(Finding.error(
+                    "etcd",
+                    "members",
+                    "cannot %s: %s".formatted(change.description(), failed.getMessage()),
+                    "see journalctl -u matriarch-etcd on that host, fix the cause and run prepare again"));
+        }
+        return !Finding.anyError(findings);
+    }
+
+    /** Otherwise systemd restarts it for ever. Its data stays. */
+    private void stopRemoved(EtcdMembership.Member member) {
+        var host = declared.hosts().stream()
+                .filter(one -> one.name().equals(member.host()))
+                .findFirst()
+                .orElseGet(() -> new HostSpec(
+                        new NodeAddress(member.host()), HostSpec.SshOptions.NONE, List.of(), Optional.empty()));
+        if (host.etcd().isPresent()) {
+            return;
+        }
+        if (member.healthy()
+                && trust.check(host).isEmpty()
+                && trust.logins().asRoot(host, Logins.PROBE_TIMEOUT) instanceof Connection.Opened(var session)) {
+            try (session) {
+                say(host.name(), "stop and disable " + EtcdPlanner.UNIT);
+                if (session.run(Resources.CHANGE, List.of("stop_unit", EtcdPlanner.UNIT))
+                        instanceof Outcome.Succeeded) {
+                    return;
+                }
+            }
+        }
+        findings.add(Finding.warning(
+                host.name(),
+                "unit",
+                "the unit of the removed member was not stopped",
+                "if the host still exists, as root: systemctl disable --now " + EtcdPlanner.UNIT));
     }
 
     /** The final check reports an etcd that has not come up. */

@@ -12,19 +12,26 @@ record PreparePlan(SurveyedHost host, Plan plan) {
      *
      * @param etcdMembers the hosts on which etcd is to be set up
      * @param answering the addresses at which an etcd answers already
+     * @param joining the hosts that are configured and started later, as members of a running etcd
      */
     static List<PreparePlan> of(
             NodeLayout layout,
             String publicKey,
             List<SurveyedHost> hosts,
             List<HostSpec> etcdMembers,
-            Set<String> answering) {
+            Set<String> answering,
+            List<HostSpec> joining) {
         var postgres = new HostPlanner(layout, hosts);
         var etcd = new EtcdPlanner(etcdMembers, hosts, answering);
         return hosts.stream()
                 .map(host -> {
-                    var plan = postgres.plan(host, publicKey)
-                            .and(etcdMembers.contains(host.spec()) ? etcd.plan(host) : Plan.NOTHING);
+                    var plan = postgres.plan(host, publicKey);
+                    if (etcdMembers.contains(host.spec())) {
+                        plan = plan.and(
+                                joining.contains(host.spec())
+                                        ? EtcdPlanner.install(host, Plan.NOTHING)
+                                        : etcd.plan(host));
+                    }
                     var findings = new ArrayList<>(new HostChecks(layout, host).all());
                     if (!plan.packages().isEmpty() && !host.facts().has("program", "apt-get")) {
                         var distribution = Distribution.of(host.facts());

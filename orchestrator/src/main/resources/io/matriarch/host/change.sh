@@ -96,7 +96,11 @@ start_unit() {
     systemctl start --no-block "$1"
 }
 
+stop_unit() {
+    systemctl disable --now "$1"
+}
+
 case $1 in
-    check_packages | install_packages | create_account | authorize_key | create_directory | write_file | enable_unit | start_unit) "$@" ;;
+    check_packages | install_packages | create_account | authorize_key | create_directory | write_file | enable_unit | start_unit | stop_unit) "$@" ;;
     *) echo "unknown step $1" >&2 && exit 2 ;;
 esac

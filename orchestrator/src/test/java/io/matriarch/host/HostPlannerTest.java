@@ -146,7 +146,7 @@ final class HostPlannerTest {
     @Test
     void refusesToInstallWithoutAptAndWritesNoUnitWithoutSystemd() {
         var host = Hosts.with(declared().getFirst(), List.of("host|architecture|x86_64"));
-        var plan = PreparePlan.of(LAYOUT, KEY, List.of(host), List.of(), Set.of())
+        var plan = PreparePlan.of(LAYOUT, KEY, List.of(host), List.of(), Set.of(), List.of())
                 .getFirst()
                 .plan();
 
