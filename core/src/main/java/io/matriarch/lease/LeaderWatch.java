@@ -32,6 +32,12 @@ public interface LeaderWatch extends AutoCloseable {
         /** Ask etcd now, and tell the listener. */
         void refresh();
 
+        /** The cluster's settings now, which may declare other endpoints or credentials. */
+        default void configure(ClusterSettings settings) {}
+
+        /** The cluster was removed; the next one of its name may be in another etcd. */
+        default void forget() {}
+
         @Override
         void close();
     }

@@ -585,11 +585,15 @@ public final class ClusterActor
         }
         switch (state.lifecycle()) {
             case MANAGED, LEAVING -> openWatch(state);
-            case UNKNOWN, REMOVED -> closeWatch();
+            case UNKNOWN, REMOVED -> {
+                watch.ifPresent(LeaderWatch.Subscription::forget);
+                closeWatch();
+            }
         }
     }
 
     private void openWatch(ClusterState state) {
+        watch.ifPresent(open -> open.configure(state.settings()));
         if (watch.isEmpty()) {
             var self = context.getSelf();
             var life = lives;

@@ -1,6 +1,7 @@
 package io.matriarch.http;
 
 import io.matriarch.cluster.ClusterGateway;
+import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.EventLog;
@@ -30,7 +31,38 @@ public record HttpPorts(
         AccessPorts access,
         ApiTls tls,
         HandoverPlanner handovers,
-        Optional<RepositoryHosts> repositories) {
+        Optional<RepositoryHosts> repositories,
+        Optional<EtcdChanges> etcdChanges) {
+
+    /** Without trying etcd. */
+    public HttpPorts(
+            ClusterGateway gateway,
+            EventLog log,
+            EventFeed feed,
+            SecretStore secrets,
+            EtcdChoice etcd,
+            BooleanSupplier ready,
+            InstantSource clock,
+            IdempotencyKeys keys,
+            AccessPorts access,
+            ApiTls tls,
+            HandoverPlanner handovers,
+            Optional<RepositoryHosts> repositories) {
+        this(
+                gateway,
+                log,
+                feed,
+                secrets,
+                etcd,
+                ready,
+                clock,
+                keys,
+                access,
+                tls,
+                handovers,
+                repositories,
+                Optional.empty());
+    }
 
     /** Without trying backup repositories. */
     public HttpPorts(

@@ -1,74 +1,230 @@
 package io.matriarch.server;
 
+import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.lease.EtcdCaller;
-import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.EtcdLeaderWatch;
+import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.LeaderWatch;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.internal.ClusterKeyspace;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.lease.internal.EtcdFollower;
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.runtime.Ticker;
-import io.matriarch.secret.internal.SecretRevisions;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Leads each cluster to its etcd: over the server's shared connections, or over its own to an external one. */
+/** Leads each cluster to the etcd that it uses, and follows when that changes. */
 final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
 
-    private final EtcdLeaderWatch shared;
-    private final SecretStore secrets;
-    private final Ticker ticker;
-    private final Map<ClusterName, External> externals = new ConcurrentHashMap<>();
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterEtcds.class);
 
-    ClusterEtcds(EtcdChoice choice, SecretStore secrets, Ticker ticker) {
-        this.shared = new EtcdLeaderWatch(choice, ticker);
-        this.secrets = secrets;
+    /** For callers that name no cluster's settings. */
+    private final EtcdLeaderWatch shared;
+
+    private final EtcdPool pool;
+    private final EtcdSettings etcds;
+    private final Ticker ticker;
+    private final Map<ClusterName, Watched> watched = new ConcurrentHashMap<>();
+
+    ClusterEtcds(EtcdSettings etcds, Ticker ticker) {
+        var server = etcds.server().get();
+        this.shared = new EtcdLeaderWatch(server, ticker);
+        this.pool = new EtcdPool(server, ticker);
+        this.etcds = etcds;
         this.ticker = ticker;
     }
 
-    private final class External {
-        private final ClusterName cluster;
-        private final EtcdLeaderWatch etcd = EtcdLeaderWatch.external(this::access, ticker);
-        private volatile ClusterSettings settings;
-        private volatile EtcdAccess last = EtcdAccess.OPEN;
+    /** For the configuration of an agent. Whatever agents are given, the orchestrator follows too. Blocks. */
+    EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
+        var declared = etcds.declared(cluster, settings);
+        Optional.ofNullable(watched.get(cluster))
+                .filter(one -> !declared.equals(one.lastDeclared))
+                .ifPresent(one -> one.follower.wake());
+        return declared;
+    }
 
-        External(ClusterName cluster, ClusterSettings settings) {
+    private final class Watched implements Subscription, EtcdFollower.Owner {
+        private final ClusterName cluster;
+        private final Consumer<LeaderKey> listener;
+        private final EtcdFollower follower = new EtcdFollower(this, ticker);
+        private volatile ClusterSettings settings;
+        private volatile @Nullable EtcdConnection lastDeclared;
+        private volatile boolean closed;
+        private Optional<EtcdPool.Use> client = Optional.empty();
+        private Optional<Subscription> watch = Optional.empty();
+        private Optional<String> reported = Optional.empty();
+
+        Watched(ClusterName cluster, ClusterSettings settings, Consumer<LeaderKey> listener) {
+            this.cluster = cluster;
+            this.settings = settings;
+            this.listener = listener;
+        }
+
+        @Override
+        public void configure(ClusterSettings next) {
+            var before = settings;
+            settings = next;
+            if (!before.etcdEndpoints().equals(next.etcdEndpoints())
+                    || !before.named().equals(next.named())) {
+                follower.wake();
+            }
+        }
+
+        @Override
+        public EtcdConnection declared() {
+            etcds.recordSource(cluster, settings);
+            var declared = etcds.declared(cluster, settings);
+            lastDeclared = declared;
+            return declared;
+        }
+
+        @Override
+        public ClusterKeyspace keyspace() {
+            return ClusterKeyspace.of(cluster, settings);
+        }
+
+        @Override
+        public Optional<EtcdConnection> stored() {
+            return etcds.stored(cluster);
+        }
+
+        @Override
+        public void store(EtcdConnection inUse) {
+            if (!closed) {
+                etcds.store(cluster, inUse);
+            }
+        }
+
+        @Override
+        public Runnable connect(EtcdConnection next) {
+            return () -> use(next);
+        }
+
+        private synchronized void use(EtcdConnection next) {
+            if (!closed) {
+                var use = pool.open(next, settings.usesExternalEtcd());
+                disconnect();
+                client = Optional.of(use);
+                watch = Optional.of(use.watch(cluster, settings.namespace(), listener));
+            }
+        }
+
+        synchronized Optional<EtcdPool.Use> borrow() {
+            return client.map(EtcdPool.Use::again);
+        }
+
+        @Override
+        public Optional<InstanceId> instance() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void report(Optional<String> obstacle) {
+            if (!obstacle.equals(reported)) {
+                obstacle.ifPresent(why -> LOG.warn("{}: {}", cluster, why));
+            }
+            reported = obstacle;
+        }
+
+        @Override
+        public synchronized void refresh() {
+            watch.ifPresent(Subscription::refresh);
+        }
+
+        @Override
+        public void forget() {
+            close();
+            Thread.ofVirtual().name("etcd-forget").start(() -> etcds.forget(cluster));
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+            watched.remove(cluster, this);
+            follower.close();
+            disconnect();
+        }
+
+        private void disconnect() {
+            watch.ifPresent(Subscription::close);
+            client.ifPresent(EtcdPool.Use::close);
+            client = Optional.empty();
+        }
+    }
+
+    /** Each call goes to the etcd that is in use at that moment, and keeps its client open. */
+    private final class ClusterCaller implements EtcdCaller {
+        private final ClusterName cluster;
+        private final ClusterSettings settings;
+
+        ClusterCaller(ClusterName cluster, ClusterSettings settings) {
             this.cluster = cluster;
             this.settings = settings;
         }
 
-        /** The plain names follow every apply. Only the first revision may not be activated yet. */
-        private EtcdAccess access() {
-            try {
-                var revision = new SecretRevisions(secrets).view(cluster, settings);
-                last = EtcdSecrets.access(
-                        settings, name -> secrets.get(cluster, name).or(() -> revision.get(name)));
-            } catch (JournalException unavailable) {
-                // The last credentials are still good for releasing the decider key.
-            }
-            return last;
+        @Override
+        public <R> void call(LeaseStep<R> step, Duration timeout, Consumer<R> done) {
+            Consumer<EtcdPool.Use> call = use -> use.caller().call(step, timeout, result -> {
+                use.close();
+                done.accept(result);
+            });
+            Optional.ofNullable(watched.get(cluster))
+                    .flatMap(Watched::borrow)
+                    .ifPresentOrElse(
+                            call,
+                            () -> Thread.ofVirtual().name("etcd").start(() -> {
+                                try {
+                                    call.accept(open());
+                                } catch (JournalException
+                                        | UncheckedIOException
+                                        | IllegalArgumentException unreadable) {
+                                    done.accept(unanswered(
+                                            step, "cannot read the etcd settings: " + unreadable.getMessage()));
+                                }
+                            }));
+        }
+
+        private EtcdPool.Use open() {
+            return pool.open(etcds.inUse(cluster, settings), settings.usesExternalEtcd());
+        }
+
+        @Override
+        public Watch watch(List<String> keys, Runnable changed) {
+            throw new UnsupportedOperationException("an orchestrator watches through LeaderWatch");
         }
     }
 
-    private EtcdLeaderWatch etcd(ClusterName cluster, ClusterSettings settings) {
-        if (!settings.usesExternalEtcd()) {
-            return shared;
-        }
-        var external = externals.computeIfAbsent(cluster, _ -> new External(cluster, settings));
-        external.settings = settings;
-        return external.etcd;
+    private static <R> R unanswered(LeaseStep<R> step, String why) {
+        return switch (step) {
+            case LeaseStep.Done<R>(var result) -> result;
+            case LeaseStep.Transact<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
+            case LeaseStep.Grant<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
+            case LeaseStep.KeepAlive<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
+            case LeaseStep.Revoke<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
+        };
     }
 
     @Override
     public Subscription watch(ClusterName cluster, ClusterSettings settings, Consumer<LeaderKey> listener) {
-        return etcd(cluster, settings).watch(cluster, settings, listener);
+        var one = new Watched(cluster, settings, listener);
+        watched.put(cluster, one);
+        one.follower.start();
+        return one;
     }
 
     @Override
@@ -79,7 +235,7 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
 
     @Override
     public EtcdCaller of(ClusterName cluster, ClusterSettings settings) {
-        return etcd(cluster, settings).caller(settings.etcdEndpoints());
+        return new ClusterCaller(cluster, settings);
     }
 
     @Override
@@ -96,7 +252,8 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
 
     @Override
     public void close() {
+        watched.values().forEach(Watched::close);
         shared.close();
-        externals.values().forEach(external -> external.etcd.close());
+        pool.close();
     }
 }

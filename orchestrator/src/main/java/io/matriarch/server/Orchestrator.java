@@ -11,6 +11,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.cluster.sharding.ShardedClusters;
+import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.dcs.internal.EtcdSettings;
+import io.matriarch.dcs.internal.ServerEtcd;
 import io.matriarch.handover.HandoverSteps;
 import io.matriarch.handover.SurveyingPlanner;
 import io.matriarch.http.AccessPorts;
@@ -18,6 +21,7 @@ import io.matriarch.http.ApiTls;
 import io.matriarch.http.HttpApi;
 import io.matriarch.http.HttpPorts;
 import io.matriarch.http.HttpSettings;
+import io.matriarch.lease.EtcdChoice;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -57,6 +61,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
@@ -92,9 +97,15 @@ public final class Orchestrator implements AutoCloseable {
 
     /** The same with webhooks. */
     public static Orchestrator start(OrchestratorSettings settings, List<Webhook> webhooks) {
+        return start(settings, webhooks, settings.installation()::etcd);
+    }
+
+    /** @param etcdFiles reads {@code matriarch.etcd} again */
+    static Orchestrator start(OrchestratorSettings settings, List<Webhook> webhooks, Supplier<EtcdChoice> etcdFiles) {
         var orchestrator = new Orchestrator();
         try {
-            orchestrator.open(settings, webhooks);
+            orchestrator.open(
+                    settings, webhooks, new ServerEtcd(settings.installation().etcd(), etcdFiles, Ticker.system()));
             return orchestrator;
         } catch (RuntimeException failed) {
             orchestrator.close();
@@ -102,7 +113,7 @@ public final class Orchestrator implements AutoCloseable {
         }
     }
 
-    private void open(OrchestratorSettings settings, List<Webhook> hooks) {
+    private void open(OrchestratorSettings settings, List<Webhook> hooks, ServerEtcd etcd) {
         var encryption = SecretEncryption.open(
                 settings.journal(),
                 settings.journal().canBeShared() && !settings.seeds().isEmpty(),
@@ -114,10 +125,11 @@ public final class Orchestrator implements AutoCloseable {
         var secrets = encryption.store();
         var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
         trustedPem = authority.trustedPem();
-        var leaders = keep(new ClusterEtcds(settings.installation().etcd(), secrets, Ticker.system()));
+        var etcds = new EtcdSettings(etcd, secrets);
+        var leaders = keep(new ClusterEtcds(etcds, Ticker.system()));
         var guard = new ConfigurationGuard(secrets, eventLog::anyState, InstantSource.system(), authority);
-        var connector =
-                keep(new SshConnector(settings.ssh(), settings.installation(), secrets, guard, Ticker.system()));
+        var connector = keep(new SshConnector(
+                settings.ssh(), settings.installation(), secrets, guard, leaders::declared, Ticker.system()));
         var clustering = keep(Clustering.of(settings, journal));
         var peerTls = PeerTls.setup(authority, secrets, settings.remoteHost(), SecureChance.system());
         var webhooks = keep(new Webhooks(hooks, journal.dataSource(), InstantSource.system(), Pause.real()));
@@ -156,14 +168,23 @@ public final class Orchestrator implements AutoCloseable {
                                 apiTls(settings, authority),
                                 new SurveyingPlanner(
                                         hosts, leaders, settings.installation().etcd(), blocking),
-                                Optional.of(connector.repositoryHosts()))),
+                                Optional.of(connector.repositoryHosts()),
+                                Optional.of(
+                                        new EtcdChanges(etcd, etcds, new RandomIds(), Ticker.system(), Pause.real())))),
                 "the HTTP API cannot listen on %s:%d"
                         .formatted(settings.http().host(), settings.http().port()));
         parts.push(() -> await(http.stop(), "the HTTP API did not stop"));
         http.export(webhooks);
         address = http.address();
         becomeReady(clusters, blocking);
-        keep(SignpostKeeper.start(
+        keep(signposts(settings, clusters, system));
+        keep(Forgetting.begin(clusters, eventLog, secrets, Pause.real()));
+        keep(WarmUp.begin(Pause.real()));
+    }
+
+    private SignpostKeeper signposts(
+            OrchestratorSettings settings, ShardedClusters clusters, ActorSystem<Void> system) {
+        return SignpostKeeper.start(
                 clusters,
                 settings.targets().resolve("pgsql"),
                 settings.hosts(),
@@ -173,9 +194,7 @@ public final class Orchestrator implements AutoCloseable {
                         settings.remoteHost(),
                         () -> hosts(Cluster.get(system)),
                         settings.http().tls()),
-                Pause.real()));
-        keep(Forgetting.begin(clusters, eventLog, secrets, Pause.real()));
-        keep(WarmUp.begin(Pause.real()));
+                Pause.real());
     }
 
     private static ApiTls apiTls(OrchestratorSettings settings, CertificateAuthority authority) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,11 +49,20 @@ public final class Server {
      * @return the exit code: 0 when it was told to end, 1 when it could not start or was removed from its cluster
      */
     public static int run(Optional<Path> file, Map<String, String> environment, PrintWriter err) {
-        var reading = file.map(path -> ConfigLoader.load(path, environment))
+        Supplier<ConfigReading> reading = () -> file.map(path -> ConfigLoader.load(path, environment))
                 .orElseGet(() -> ConfigLoader.defaults(environment));
-        return switch (reading) {
+        return switch (reading.get()) {
             case ConfigReading.Invalid invalid -> refuse(invalid.errors(), err);
-            case ConfigReading.Loaded loaded -> run(loaded.config(), err);
+            case ConfigReading.Loaded loaded ->
+                run(loaded.config(), () -> reread(reading.get(), loaded.config().dataDirectory()), err);
+        };
+    }
+
+    private static EtcdChoice reread(ConfigReading reading, Path dataDirectory) {
+        return switch (reading) {
+            case ConfigReading.Invalid invalid ->
+                throw new IllegalArgumentException(invalid.errors().getFirst().sentence());
+            case ConfigReading.Loaded loaded -> etcd(loaded.config().etcd(), dataDirectory);
         };
     }
 
@@ -61,11 +71,11 @@ public final class Server {
         return 1;
     }
 
-    private static int run(MatriarchConfig config, PrintWriter err) {
+    private static int run(MatriarchConfig config, Supplier<EtcdChoice> etcdFiles, PrintWriter err) {
         ConfigWarnings.of(config).forEach(warning -> LOG.warn("{}; {}", warning.message(), warning.remedy()));
         try {
             var agent = ShippedAgent.extractTo(config.dataDirectory().resolve("agent"));
-            var orchestrator = Orchestrator.start(settings(config, agent), config.webhooks());
+            var orchestrator = Orchestrator.start(settings(config, agent), config.webhooks(), etcdFiles);
             agent.removeOtherBuilds();
             CaFile.write(config.caFile(), orchestrator.trustedPem());
             var stopping = new AtomicBoolean();

@@ -1,6 +1,7 @@
 package io.matriarch.ssh;
 
-import io.matriarch.lease.EtcdChoice;
+import io.matriarch.dcs.internal.EtcdSettings;
+import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
@@ -9,10 +10,11 @@ import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.PatroniApi;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.internal.member.EtcdSecrets;
 import io.matriarch.protocol.spec.BackupOptions;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /** Adds to what the actors know of a node what no actor may know: passwords. Reads the secret store, so it blocks. */
 final class AgentConfigs {
@@ -30,8 +33,18 @@ final class AgentConfigs {
     private final AgentInstallation installation;
     private final SecretStore secrets;
     private final ConfigurationGuard guard;
+    private final BiFunction<ClusterName, ClusterSettings, EtcdConnection> etcds;
 
     AgentConfigs(AgentInstallation installation, SecretStore secrets, ConfigurationGuard guard) {
+        this(installation, secrets, guard, new EtcdSettings(installation::etcd, secrets)::declared);
+    }
+
+    AgentConfigs(
+            AgentInstallation installation,
+            SecretStore secrets,
+            ConfigurationGuard guard,
+            BiFunction<ClusterName, ClusterSettings, EtcdConnection> etcds) {
+        this.etcds = etcds;
         this.guard = guard;
         this.installation = installation;
         this.secrets = secrets;
@@ -71,15 +84,13 @@ final class AgentConfigs {
 
     private AgentConfig withCurrentPasswords(NodeProfile profile, SecretRevisions.View revision) {
         var cluster = profile.instance().cluster();
-        var etcd = profile.settings().usesExternalEtcd()
-                ? new EtcdChoice(List.of(), EtcdSecrets.access(profile.settings(), revision::get))
-                : installation.etcd();
+        var etcd = etcds.apply(cluster, profile.settings());
         return new AgentConfig(
                 profile.instance(),
                 profile.address(),
                 installation.baseDirectory(),
                 installation.binDirectory(),
-                etcd.endpoints(profile.settings().etcdEndpoints()),
+                etcd.endpoints(),
                 profile.lease(),
                 SecretRevisions.withoutId(profile.settings()),
                 profile.members(),
@@ -90,8 +101,7 @@ final class AgentConfigs {
                 Optional.of(baselines(profile, revision)).filter(some -> !some.isEmpty()),
                 profile.former(),
                 Optional.of(profile.paused()).filter(paused -> paused),
-                Optional.of(etcd.access(profile.settings().etcdEndpoints()))
-                        .filter(access -> !access.equals(EtcdAccess.OPEN)),
+                Optional.of(etcd.access()).filter(access -> !access.equals(EtcdAccess.OPEN)),
                 Optional.of(profile.handsOff()).filter(on -> on));
     }
 

@@ -1,12 +1,16 @@
 package io.matriarch.ssh;
 
+import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.failover.Timings;
+import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.RandomIds;
@@ -23,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Reaches nodes over SSH. One for all nodes; every link and every fence is a connection of its own. */
@@ -76,10 +81,21 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
             SecretStore secrets,
             ConfigurationGuard guard,
             Ticker ticker) {
+        this(settings, installation, secrets, guard, new EtcdSettings(installation::etcd, secrets)::declared, ticker);
+    }
+
+    /** @param etcds the endpoints and credentials for the agents of a cluster; may block */
+    public SshConnector(
+            SshSettings settings,
+            AgentInstallation installation,
+            SecretStore secrets,
+            ConfigurationGuard guard,
+            BiFunction<ClusterName, ClusterSettings, EtcdConnection> etcds,
+            Ticker ticker) {
         this.settings = settings;
         this.installation = installation;
         this.build = AgentBuild.of(installation);
-        this.configs = new AgentConfigs(installation, secrets, guard);
+        this.configs = new AgentConfigs(installation, secrets, guard, etcds);
         this.ticker = ticker;
         this.routes = new SshRoutes(settings, threads, ticker);
     }

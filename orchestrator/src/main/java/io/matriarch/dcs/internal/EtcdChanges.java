@@ -1,0 +1,182 @@
+package io.matriarch.dcs.internal;
+
+import io.matriarch.inventory.Inventory;
+import io.matriarch.lease.internal.ClusterKeyspace;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.lease.internal.EtcdFailure;
+import io.matriarch.lease.internal.EtcdTransition;
+import io.matriarch.lease.internal.EtcdTransition.Survey;
+import io.matriarch.lease.internal.EtcdTransition.Verdict;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.Ticker;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+
+/** The part of {@code apply} that concerns the etcd of running clusters. Calls block. */
+public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator ids, Ticker ticker, Pause pause) {
+
+    private static final int AT_ONCE = 128;
+    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** What an inventory means for one cluster. */
+    public sealed interface Finding {}
+
+    /** The inventory must not be applied. */
+    public record Refused(ClusterName cluster, String why) implements Finding {}
+
+    /** A warning. */
+    public record Notice(String text) implements Finding {}
+
+    /** Other endpoints or credentials for the same etcd. */
+    public record Change(ClusterName cluster, EtcdConnection to) implements Finding {}
+
+    /** Another etcd. */
+    public record Move(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection from, EtcdConnection to)
+            implements Finding {}
+
+    /** Changes no key. Asks etcd only for clusters that declare something else than they use. */
+    public List<Finding> check(Inventory inventory, Collection<ClusterState> current, boolean mayMove) {
+        var findings = new ArrayList<Finding>();
+        server.reload().map(Notice::new).ifPresent(findings::add);
+        var differing = new ArrayList<Supplier<List<Finding>>>();
+        for (var state : current) {
+            var next = inventory.cluster(state.name());
+            if (next.isEmpty() || state.lifecycle() != Lifecycle.MANAGED) {
+                continue;
+            }
+            try {
+                var declared = next.get().spec().settings();
+                var from = state.system().isPresent()
+                        ? Optional.of(settings.inUse(state.name(), state.settings()))
+                        : settings.stored(state.name());
+                var to = settings.proposed(next.get(), state);
+                from.filter(inUse -> !inUse.equals(to))
+                        .map(inUse -> new Move(state.name(), ClusterKeyspace.of(state.name(), declared), inUse, to))
+                        .ifPresent(move -> differing.add(() -> check(move, state, mayMove)));
+                var group = declared.etcdEndpoints();
+                if (!group.isEmpty()
+                        && !group.equals(state.settings().etcdEndpoints())
+                        && !EtcdConnection.overlap(to.endpoints(), group)) {
+                    findings.add(new Notice("the group etcd is ignored, because matriarch.etcd.endpoints names " + to));
+                }
+            } catch (UncheckedIOException | IllegalArgumentException unusable) {
+                findings.add(new Refused(state.name(), String.valueOf(unusable.getMessage())));
+            }
+        }
+        differing.stream()
+                .gather(Gatherers.mapConcurrent(AT_ONCE, Supplier::get))
+                .forEach(findings::addAll);
+        return findings.stream().distinct().toList();
+    }
+
+    private List<Finding> check(Move move, ClusterState state, boolean mayMove) {
+        try (var transition = open(move)) {
+            var survey = transition.survey();
+            var refused = new Refused(state.name(), survey.obstacle());
+            return switch (survey.verdict()) {
+                case USABLE, PRESUMED -> change(move, state, survey);
+                case VACANT -> List.of(mayMove ? unlessBusy(move, state) : refused);
+                case INVITED ->
+                    List.of(
+                            mayMove
+                                    ? unlessBusy(move, state)
+                                    : new Refused(
+                                            state.name(),
+                                            "a move to the etcd at %s has begun; continue with matriarch apply --move-etcd, or declare %s again"
+                                                    .formatted(move.to(), move.from())));
+                case SEALED -> List.of(move);
+                // An outage of etcd does not block apply.
+                case UNREACHABLE ->
+                    List.of(
+                            !survey.sourceAnswers()
+                                            && EtcdConnection.overlap(
+                                                    move.from().endpoints(),
+                                                    move.to().endpoints())
+                                    ? new Notice(survey.obstacle())
+                                    : refused);
+                case OCCUPIED, MIXED, MISSING -> List.of(refused);
+            };
+        } catch (EtcdFailure failure) {
+            return List.of(new Refused(state.name(), "cannot check the declared etcd: " + failure.getMessage()));
+        }
+    }
+
+    private static List<Finding> change(Move move, ClusterState state, Survey survey) {
+        var other = survey.otherSystem()
+                .filter(system -> state.system()
+                        .filter(own -> !own.value().equals(system))
+                        .isPresent());
+        if (other.isPresent()) {
+            return List.of(new Refused(
+                    state.name(),
+                    "the etcd at %s has another cluster of this name, with system identifier %s"
+                            .formatted(move.to(), other.get())));
+        }
+        var findings = new ArrayList<Finding>();
+        if (!survey.verified().equals(move.from())) {
+            findings.add(new Change(state.name(), survey.verified()));
+        }
+        if (!survey.verified().equals(move.to())) {
+            findings.add(new Notice(survey.obstacle()));
+        }
+        return findings;
+    }
+
+    private static Finding unlessBusy(Move move, ClusterState state) {
+        return state.change().isPresent()
+                        || state.handover().isPresent()
+                        || state.majorUpgrade().isPresent()
+                ? new Refused(
+                        state.name(),
+                        "cannot move to another etcd during a change of primary, an adoption, a release or a major upgrade")
+                : move;
+    }
+
+    /** Must precede the command: a new instance knows only the declared etcd, and must not acquire a leader key there. */
+    public Optional<String> invite(Move move) {
+        try (var transition = open(move)) {
+            var survey = transition.survey();
+            if (survey.verdict() == Verdict.VACANT) {
+                survey.invite(ids.next());
+            }
+            return switch (survey.verdict()) {
+                case VACANT, INVITED, SEALED, USABLE -> Optional.empty();
+                case PRESUMED, OCCUPIED, MIXED, MISSING, UNREACHABLE -> Optional.of(survey.obstacle());
+            };
+        } catch (EtcdFailure failure) {
+            return Optional.of("cannot begin the move to another etcd: " + failure.getMessage());
+        }
+    }
+
+    /** Whether the keys are in the declared etcd within 20 s. */
+    public boolean await(Move move) {
+        var deadline = Deadline.in(MOVE_TIMEOUT, ticker);
+        try (var transition = open(move)) {
+            while (!deadline.hasPassed()) {
+                if (transition.hasArrived()) {
+                    return true;
+                }
+                pause.pause(POLL);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    private EtcdTransition open(Move move) {
+        return new EtcdTransition(move.from(), move.to(), move.keyspace(), ticker);
+    }
+}

@@ -1,0 +1,90 @@
+package io.matriarch.dcs.internal;
+
+import io.matriarch.inventory.DeclaredCluster;
+import io.matriarch.json.ProtocolJson;
+import io.matriarch.lease.EtcdChoice;
+import io.matriarch.lease.internal.EtcdConnection;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.member.EtcdSecrets;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.secret.internal.SecretRevisions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The etcd that each cluster declares, and the one that the orchestrators use for it. Reads the secret store, so calls block. */
+public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
+
+    private static final String IN_USE = "etcd/in-use";
+    private static final String SOURCE = "etcd/endpoint-source";
+
+    public EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
+        return declared(cluster, settings, name -> secret(cluster, settings, name));
+    }
+
+    /** What {@code apply} would make it. */
+    EtcdConnection proposed(DeclaredCluster next, ClusterState state) {
+        return declared(
+                state.name(),
+                next.spec().settings(),
+                name -> Optional.ofNullable(next.etcdSecrets().get(name))
+                        .or(() -> secret(state.name(), state.settings(), name)));
+    }
+
+    private Optional<Secret> secret(ClusterName cluster, ClusterSettings settings, String name) {
+        return new SecretRevisions(secrets).view(cluster, settings).get(name);
+    }
+
+    private EtcdConnection declared(
+            ClusterName cluster, ClusterSettings settings, Function<String, Optional<Secret>> secret) {
+        var own = server.get();
+        var group = settings.etcdEndpoints();
+        var choice = settings.usesExternalEtcd()
+                ? new EtcdChoice(List.of(), EtcdSecrets.access(settings, secret))
+                : new EtcdChoice(
+                        source(cluster).next(own.configured(), group).endpoints(), own.access(), own.prepared());
+        return new EtcdConnection(choice.endpoints(group), choice.access(group));
+    }
+
+    /** Records the two lists of endpoints, to tell later which has changed. {@code settings} must be the latest in the journal. */
+    public void recordSource(ClusterName cluster, ClusterSettings settings) {
+        var before = source(cluster);
+        var now = before.next(server.get().configured(), settings.etcdEndpoints());
+        if (!now.equals(before)) {
+            secrets.put(cluster, SOURCE, new Secret(ProtocolJson.write(now)));
+        }
+    }
+
+    private EndpointSource source(ClusterName cluster) {
+        return read(cluster, SOURCE, EndpointSource.class).orElse(EndpointSource.NONE);
+    }
+
+    /** Empty until the cluster has been seen in an etcd. */
+    public Optional<EtcdConnection> stored(ClusterName cluster) {
+        return read(cluster, IN_USE, EtcdConnection.class);
+    }
+
+    public EtcdConnection inUse(ClusterName cluster, ClusterSettings settings) {
+        return stored(cluster).orElseGet(() -> declared(cluster, settings));
+    }
+
+    public void store(ClusterName cluster, EtcdConnection inUse) {
+        secrets.put(cluster, IN_USE, new Secret(ProtocolJson.write(inUse)));
+    }
+
+    public void forget(ClusterName cluster) {
+        secrets.delete(cluster, IN_USE);
+        secrets.delete(cluster, SOURCE);
+    }
+
+    private <T> Optional<T> read(ClusterName cluster, String name, Class<T> type) {
+        return secrets.get(cluster, name)
+                .map(Secret::value)
+                .filter(json -> !json.isEmpty())
+                .map(json -> ProtocolJson.read(json, type));
+    }
+}
