@@ -44,6 +44,11 @@ final class ApplyCommand extends ChangeCommand {
     @Option(names = "--strict", description = "Reject an inventory that contains an unknown or misspelled key.")
     private boolean strict;
 
+    @Option(
+            names = "--move-etcd",
+            description = "Move running clusters to the declared etcd if it is another etcd cluster than theirs.")
+    private boolean moveEtcd;
+
     @Option(names = "--no-wait", description = "Start applying the plan and return without waiting.")
     private boolean noWait;
 
@@ -85,10 +90,14 @@ final class ApplyCommand extends ChangeCommand {
         return ExitCode.DONE;
     }
 
+    private String path() {
+        return moveEtcd ? Paths.APPLY + "?moveEtcd=true" : Paths.APPLY;
+    }
+
     /** Prints the plan. A large inventory is applied in as many requests as the server needs. */
     private ApplyBody apply(ServerClient server, ApplyRequest request) {
         var first = !dryRun && request.text().length() > LARGE_CHARACTERS ? request.continuingAfter("") : request;
-        var plan = server.post(Paths.APPLY, first, ApplyBody.class);
+        var plan = server.post(path(), first, ApplyBody.class);
         PlanStory.lines(plan).forEach(shell()::say);
         while (plan.continueAfter().isPresent()) {
             var applied =
@@ -96,7 +105,7 @@ final class ApplyCommand extends ChangeCommand {
             shell().say("%d of %d clusters are applied"
                     .formatted(applied.count(), plan.clusters().size()));
             var next = request.continuingAfter(plan.continueAfter().get());
-            plan = plan.continuedBy(server.post(Paths.APPLY, next, ApplyBody.class));
+            plan = plan.continuedBy(server.post(path(), next, ApplyBody.class));
         }
         return plan;
     }
@@ -136,7 +145,7 @@ final class ApplyCommand extends ChangeCommand {
         var left = plan.repairs();
         while (!left.isEmpty() && !shell().isPast(until)) {
             shell().rest(LOOK_AGAIN);
-            left = server.post(Paths.APPLY, question, ApplyBody.class).repairs();
+            left = server.post(path(), question, ApplyBody.class).repairs();
         }
         left.forEach(what -> shell().say("note: still pending: " + what));
     }

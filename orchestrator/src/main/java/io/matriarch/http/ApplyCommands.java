@@ -26,6 +26,8 @@ final class ApplyCommands {
     private final DeclaredSecrets secrets;
     private final ClusterGateway gateway;
     private final Attribution by;
+    private final EtcdPlan etcd;
+    private final Journal journal;
     private final Map<ClusterName, CompletionStage<CommandAnswer>> answers = new TreeMap<>();
     private final Set<ClusterName> begun = new TreeSet<>();
 
@@ -35,12 +37,16 @@ final class ApplyCommands {
             Map<NodeAddress, ClusterName> owners,
             DeclaredSecrets secrets,
             ClusterGateway gateway,
-            Attribution by) {
+            Attribution by,
+            EtcdPlan etcd,
+            Journal journal) {
         this.clusters = clusters;
         this.owners = owners;
         this.secrets = secrets;
         this.gateway = gateway;
         this.by = by;
+        this.etcd = etcd;
+        this.journal = journal;
     }
 
     /** Sends the cluster's command, unless it was sent already. */
@@ -79,7 +85,8 @@ final class ApplyCommands {
     private CompletionStage<CommandAnswer> propose(DeclaredCluster declared) {
         return secrets.propose(
                 new DeclaredSecrets.Sources(declared, upstream(declared), Map.of()),
-                spec -> gateway.execute(spec.name(), new ClusterCommand.Apply(spec), by));
+                spec -> etcd.around(
+                        spec.name(), journal, () -> gateway.execute(spec.name(), new ClusterCommand.Apply(spec), by)));
     }
 
     private Optional<ClusterName> upstream(DeclaredCluster declared) {

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.wire.AnswerBody;
@@ -72,6 +73,7 @@ final class ApplyResource {
     private final Journal journal;
     private final Placements placements;
     private final EtcdChoice etcd;
+    private final Optional<EtcdChanges> etcdChanges;
     private final HandoverPlanner planner;
     private final InstantSource clock;
     private final Optional<RepositoryProbes> repositories;
@@ -82,6 +84,7 @@ final class ApplyResource {
         this.journal = journal;
         this.placements = placements;
         this.etcd = ports.etcd();
+        this.etcdChanges = ports.etcdChanges();
         this.planner = ports.handovers();
         this.clock = ports.clock();
         this.repositories = ports.repositories().map(hosts -> new RepositoryProbes(hosts, ports.clock()));
@@ -92,8 +95,9 @@ final class ApplyResource {
     }
 
     private CompletionStage<HttpResponse> apply(Call call) {
-        var request = Bodies.read(call.allowing(), ApplyRequest.class);
+        var request = Bodies.read(call.allowing("moveEtcd"), ApplyRequest.class);
         var dryRun = request.dryRun().orElse(false);
+        var moveEtcd = call.flag("moveEtcd");
         var by = call.attribution();
         var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
         var after = request.after().orElse("");
@@ -104,7 +108,8 @@ final class ApplyResource {
                         inventory.clusters().values(),
                         dryRun,
                         (views, conflicts) -> drifts(inventory, after.isEmpty() ? views : List.of())
-                                .thenCompose(drifts -> journal.async(() -> draft(inventory, views, drifts, conflicts)))
+                                .thenCompose(drifts ->
+                                        journal.async(() -> draft(inventory, views, drifts, conflicts, moveEtcd)))
                                 .thenCompose(draft -> after.isEmpty()
                                         ? tryRepositories(draft, inventory, views, dryRun)
                                         : CompletableFuture.completedStage(draft))
@@ -188,7 +193,8 @@ final class ApplyResource {
             Inventory declared,
             List<ClusterView> views,
             SortedMap<ClusterName, DriftReport> drifts,
-            List<Placements.Conflict> conflicts) {
+            List<Placements.Conflict> conflicts,
+            boolean moveEtcd) {
         var current = new TreeMap<ClusterName, ClusterState>();
         views.forEach(view -> current.put(view.state().name(), view.state()));
         var inventory = TlsDefaults.decided(UnsaidBackups.decided(declared, current), current);
@@ -202,6 +208,8 @@ final class ApplyResource {
                         .clusters()
                         .forEach((name, cluster) -> checkEtcd(
                                 inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name))));
+                var findings = etcdChanges.map(changes -> changes.check(inventory, current.values(), moveEtcd));
+                var etcdPlan = new EtcdPlan(etcdChanges, findings.orElse(List.of())).orRefuse(inventory.file());
                 var unheeded = new TreeMap<ClusterName, List<String>>();
                 var changed = new TreeMap<ClusterName, List<String>>();
                 current.forEach((name, state) -> inventory.cluster(name).ifPresent(cluster -> {
@@ -216,6 +224,7 @@ final class ApplyResource {
                         drifts,
                         owners(inventory, current.values()),
                         withoutEtcd(inventory),
+                        etcdPlan,
                         new TreeMap<>());
             }
         };
@@ -313,7 +322,7 @@ final class ApplyResource {
     private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by, String after, Instant until) {
         var clusters = new TreeMap<>(draft.inventory().clusters());
         clusters.keySet().removeIf(name -> name.value().compareTo(after) <= 0);
-        var commands = new ApplyCommands(clusters, draft.owners(), secrets, gateway, by);
+        var commands = new ApplyCommands(clusters, draft.owners(), secrets, gateway, by, draft.etcd(), journal);
         return Bounded.map(
                         List.copyOf(clusters.values()),
                         COMMANDS_AT_ONCE,
@@ -371,14 +380,16 @@ final class ApplyResource {
             SortedMap<ClusterName, DriftReport> drifts,
             SortedMap<NodeAddress, ClusterName> owners,
             Optional<ApplyBody.Notice> withoutEtcd,
+            EtcdPlan etcd,
             SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
 
         Draft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) {
-            return new Draft(inventory, plan, passwords, unheeded, drifts, owners, withoutEtcd, verdicts);
+            return new Draft(inventory, plan, passwords, unheeded, drifts, owners, withoutEtcd, etcd, verdicts);
         }
 
         private List<ApplyBody.Notice> notices() {
             var notices = new ArrayList<>(withoutEtcd.stream().toList());
+            notices.addAll(etcd.notices());
             inventory.notices().forEach(notice -> notices.add(ApplyBody.Notice.of(notice)));
             repositories.forEach((cluster, verdict) -> verdict.notices()
                     .forEach(what -> notices.add(
@@ -412,6 +423,7 @@ final class ApplyResource {
                             "replace the present archive_command; its archive gets no more WAL (pgbackrest_enabled: false keeps it)");
                 }
             });
+            etcd.forEachStep((cluster, what) -> add(steps, cluster, "change-settings", what));
             passwords.forEach((cluster, owners) -> {
                 if (!owners.isEmpty()) {
                     add(steps, cluster, "change-passwords", "change the password of " + String.join(", ", owners));

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks the keys by which a cluster keeps parts of another installation, and collects the members' names. */
 final class AdoptedSettings {
@@ -105,13 +104,10 @@ final class AdoptedSettings {
         if (!ApplyPlan.isThere(state)) {
             return found;
         }
-        Stream.of(NamedSetting.ETCD_EXTERNAL, NamedSetting.ETCD_USER)
-                .filter(setting -> (next.usesExternalEtcd() || state.settings().usesExternalEtcd())
-                        && !next.value(setting).equals(state.settings().value(setting)))
-                .forEach(setting -> found.add("%s cannot be changed on an existing cluster; it is %s"
-                        .formatted(
-                                setting.key(),
-                                state.settings().declared(setting).orElse("not set"))));
+        if (next.usesExternalEtcd() != state.settings().usesExternalEtcd()) {
+            found.add("pg_etcd_external cannot be changed on an existing cluster; it is "
+                    + state.settings().declared(NamedSetting.ETCD_EXTERNAL).orElse("not set"));
+        }
         Function<InstanceId, String> before =
                 id -> MemberNames.of(state.settingsOf(id), id).nameOf(id);
         var after = MemberNames.of(next);

@@ -22,7 +22,6 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.ParameterChange;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -249,10 +248,6 @@ public record ApplyPlan(List<PlanStep> steps) {
                         .flatMap(parameters -> parameters.substitute().stream())
                         .findFirst();
                 checkFixed(declared.name(), state.settings(), declared.settings(), substitute);
-                checkEtcd(
-                        declared.name(),
-                        state.settings().etcdEndpoints(),
-                        declared.settings().etcdEndpoints());
             }
         }
 
@@ -332,17 +327,6 @@ public record ApplyPlan(List<PlanStep> steps) {
                                             .filter(_ -> difference.field().equals("pg_version"))
                                             .map(String::valueOf)
                                             .orElse(difference.present())));
-        }
-
-        /** While some still ask the old servers and others the new ones, each could grant a lease: one has to be in both. */
-        private void checkEtcd(ClusterName name, List<String> present, List<String> declared) {
-            if (!present.isEmpty() && !declared.isEmpty() && Collections.disjoint(present, declared)) {
-                add(
-                        name + ".etcd",
-                        String.join(", ", declared),
-                        "a running cluster cannot move to another etcd cluster; it uses %s. Replace the etcd members one at a time"
-                                .formatted(String.join(", ", present)));
-            }
         }
 
         private void add(String path, String value, String rule) {

@@ -278,13 +278,11 @@ class ApplyPlanTest {
     }
 
     @Test
-    void refusesToMoveTheLeasesOfAClusterToAnotherEtcdAtOnce() {
+    void plansOtherEtcdEndpoints() {
         var before = running(ordersWith() + etcdOn("10.1.0.7", "10.1.0.8"));
 
-        assertThat(contradictions(ordersWith() + etcdOn("10.1.0.9"), before))
-                .containsExactly(
-                        "herd.yml: orders.etcd: 'http://10.1.0.9:2379': a running cluster cannot move to another etcd"
-                                + " cluster; it uses http://10.1.0.7:2379, http://10.1.0.8:2379. Replace the etcd members one at a time");
+        assertThat(ApplyPlan.of(accepted(ordersWith() + etcdOn("10.1.0.9")), Map.of(ORDERS, before), Map.of(), T0))
+                .isInstanceOf(ApplyPlan.Outcome.Planned.class);
         assertThat(ApplyPlan.of(
                         accepted(ordersWith() + etcdOn("10.1.0.8", "10.1.0.9")), Map.of(ORDERS, before), Map.of(), T0))
                 .isInstanceOf(ApplyPlan.Outcome.Planned.class);
