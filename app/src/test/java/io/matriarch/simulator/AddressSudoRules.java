@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Lets the agents of a lab move a virtual IP, as an administrator does it, on those hosts alone. */
-final class AddressSudoRules implements AutoCloseable {
+public final class AddressSudoRules implements AutoCloseable {
 
     private static final String RULES = "sudoers.d/matriarch";
 
     /** What is there takes the place of the same in {@code /etc}. */
     private final List<Path> settingsOfHosts;
 
-    AddressSudoRules(Net net, int nodes) throws IOException {
+    public AddressSudoRules(Net net, int nodes) throws IOException {
         settingsOfHosts = IntStream.rangeClosed(1, nodes)
                 .mapToObj(node -> Path.of("/etc/netns/%s-n%d".formatted(net.prefix(), node)))
                 .toList();
