@@ -401,7 +401,7 @@ final class Reporting {
                 .isPresent()) {
             return ServerState.ABSENT;
         }
-        if (server.crashed()) {
+        if (server.crashed() && !(server.directory().orElse(null) instanceof DataDirectory.Unusable)) {
             return ServerState.CRASHED;
         }
         return server.isDown() && server.directory().isPresent()

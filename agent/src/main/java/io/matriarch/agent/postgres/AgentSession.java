@@ -54,7 +54,7 @@ public final class AgentSession {
     }
 
     /** Further options for the superuser that only the version of that data directory knows. */
-    static String ofVersionIn(Path data) {
+    public static String ofVersionIn(Path data) {
         try {
             return UpgradeDirectories.version(data).orElse(0) >= FIRST_WITH_LOGIN_TRIGGERS ? NO_LOGIN_TRIGGERS : "";
         } catch (IOException unreadable) {

@@ -27,6 +27,7 @@ final class CatalogGuard {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ROUND = Duration.ofSeconds(10);
     private static final int ROUNDS_PER_FULL_CHECK = 6;
+    private static final String POOLER = "pooler ";
 
     private static final String NO_TEMPLATE = """
             SELECT 'the database template1 is missing; pg_rewind, pg_upgrade and CREATE DATABASE need it'
@@ -128,7 +129,7 @@ final class CatalogGuard {
                 .toOptional()
                 .ifPresent(found -> problems.put("template1", found));
         var refusal = logInAsReplicator(pass.settings());
-        if (refusal.isPresent()) {
+        if (refusal.filter(why -> !why.contains("for database")).isPresent()) {
             run(sql, pass, pass.repair()::exemptions);
             refusal = logInAsReplicator(pass.settings());
         }
@@ -143,7 +144,9 @@ final class CatalogGuard {
     /** One at a time, because each takes a new connection. */
     private void checkNextPooledDatabase(Pass pass) {
         var askers = List.copyOf(pass.settings().cluster().askers().entrySet());
-        problems.remove("pooler");
+        problems.keySet()
+                .removeIf(key -> key.startsWith(POOLER)
+                        && askers.stream().noneMatch(asker -> key.equals(POOLER + asker.getKey())));
         if (!askers.isEmpty()) {
             var asker = askers.get(Math.floorMod(rounds, askers.size()));
             try (var inside = new Sql(
@@ -155,7 +158,7 @@ final class CatalogGuard {
                                 pass,
                                 connection ->
                                         pass.repair().passwordLookup(connection, asker.getKey(), asker.getValue()))
-                        .ifPresent(remaining -> problems.put("pooler", remaining));
+                        .ifPresent(remaining -> problems.put(POOLER + asker.getKey(), remaining));
             }
         }
     }
@@ -184,7 +187,7 @@ final class CatalogGuard {
                     }
                     var shown = steps.stream().map(SqlStep::withoutValues).collect(Collectors.joining("; "));
                     if (!pass.mayRepair()) {
-                        return List.of("needed, but not run while the cluster is paused: " + shown);
+                        return List.of("needed, but not run during pause --hands-off: " + shown);
                     }
                     LOG.warn("restoring what Matriarch needs: {}", shown);
                     // Users' open transactions and event triggers must not hold up this session.

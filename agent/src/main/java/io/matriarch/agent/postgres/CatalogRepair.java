@@ -132,11 +132,12 @@ final class CatalogRepair {
         return steps;
     }
 
-    /** Exempts the replication role from libraries and triggers that run at login. Only a superuser, such as this session's, can switch them off itself. */
+    /** Exempts the replication role from libraries and triggers that run at login. The list of libraries is not empty, because pg_dump writes invalid SQL for that. */
     List<SqlStep> exemptions(Connection connection) throws SQLException {
         return steps(connection, "role " + replicator, """
-                SELECT format('ALTER ROLE %%I IN DATABASE postgres SET %%s FROM CURRENT', rolname, name) FROM pg_roles r, pg_database d, pg_settings
-                WHERE rolname = %s AND datname = 'postgres' AND name IN ('session_preload_libraries', 'event_triggers')
+                SELECT format('ALTER ROLE %%I IN DATABASE postgres SET %%s = %%s', rolname, name, setting)
+                FROM pg_roles r, pg_database d, (VALUES ('session_preload_libraries', 'plpgsql'), ('event_triggers', 'off')) s (name, setting)
+                WHERE rolname = %s AND datname = 'postgres' AND current_setting(name, true) IS NOT NULL
                     AND NOT EXISTS (SELECT FROM pg_db_role_setting
                         WHERE setrole = r.oid AND setdatabase = d.oid AND name || '=' || setting = ANY (setconfig))""".formatted(literal(replicator)));
     }

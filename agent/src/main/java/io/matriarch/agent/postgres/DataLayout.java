@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,13 +57,18 @@ record DataLayout(Path data, ServerFiles files) {
      * @throws IOException if it could not take the place of the present one
      */
     void prepare(Path fresh) throws IOException {
+        if (Files.isSymbolicLink(fresh)) {
+            return;
+        }
         var obstacle = obstacle();
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get());
         }
-        if (Files.isSymbolicLink(data)) {
+        var present =
+                Files.exists(data, LinkOption.NOFOLLOW_LINKS) ? data : new DataReplacement(data, files).lastUsed();
+        if (Files.isSymbolicLink(present)) {
             var place = onVolumeOf(
-                    data, "matriarch-%08x-%s".formatted(data.toString().hashCode(), fresh.getFileName()));
+                    present, "matriarch-%08x-%s".formatted(data.toString().hashCode(), fresh.getFileName()));
             files.link(fresh, place);
             files.directory(place);
         }

@@ -54,7 +54,7 @@ final class DataReplacement {
     }
 
     private void replaceBy(Path fresh, DataDirectory there, Path kept, String stamp) throws IOException {
-        new DataLayout(fresh, files).relink(new DataLayout(data, files).foreignLinks());
+        new DataLayout(fresh, files).relink(new DataLayout(lastUsed(), files).foreignLinks());
         switch (there) {
             case DataDirectory.Absent() -> Files.deleteIfExists(data);
             case DataDirectory.Present present -> files.rename(data, kept);
@@ -99,11 +99,21 @@ final class DataReplacement {
     private void deleteTarget(Path link) throws IOException {
         var real = link.toRealPath();
         var isData = Files.exists(real.resolve("PG_VERSION")) || real.toString().endsWith("-" + link.getFileName());
-        var isInUse =
-                !link.equals(data) && Files.exists(data) && data.toRealPath().startsWith(real);
+        var isInUse = !link.equals(data) && holdsLiveFiles(real);
         if (isData && !isInUse && files.mayRename(real)) {
             files.deleteTree(real);
         }
+    }
+
+    private boolean holdsLiveFiles(Path directory) throws IOException {
+        var live = new ArrayList<>(List.of(data, data.resolve("pg_wal")));
+        live.addAll(Tablespaces.links(data).keySet());
+        for (var path : live) {
+            if (Files.exists(path) && path.toRealPath().startsWith(directory)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The data directory; while a major upgrade or an interrupted replacement leaves none, the one that was put aside. */

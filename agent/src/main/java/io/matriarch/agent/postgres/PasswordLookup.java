@@ -82,8 +82,10 @@ public final class PasswordLookup {
                         "CREATE OR REPLACE FUNCTION " + FUNCTION + "(pg_catalog.text)"
                                 + " RETURNS TABLE (name pg_catalog.text, secret pg_catalog.text)"
                                 + " LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS "
-                                + Quoting.literal(answer(asker, outsiders))),
-                new SqlStep(object, "ALTER FUNCTION " + FUNCTION + "(pg_catalog.text) OWNER TO CURRENT_USER"),
+                                + Quoting.literal(answer(asker, outsiders))
+                                // In one transaction, or a user's function that cannot be replaced would run as the
+                                // superuser.
+                                + "; ALTER FUNCTION " + FUNCTION + "(pg_catalog.text) OWNER TO CURRENT_USER"),
                 new SqlStep(object, "REVOKE ALL ON FUNCTION " + FUNCTION + "(pg_catalog.text) FROM PUBLIC"),
                 new SqlStep(object, "GRANT USAGE ON SCHEMA " + SCHEMA + " TO " + role),
                 new SqlStep(object, "GRANT EXECUTE ON FUNCTION " + FUNCTION + "(pg_catalog.text) TO " + role));

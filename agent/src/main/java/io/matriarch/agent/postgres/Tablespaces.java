@@ -40,7 +40,11 @@ final class Tablespaces {
      * @throws IOException if it has files of this major version that are of none of them
      */
     void requireUsable(Path location, int major, List<Path> ours) throws IOException {
-        if (location.startsWith(ours.getFirst())) {
+        var data = ours.getFirst();
+        if (location.startsWith(data)
+                || (Files.exists(data)
+                        && Files.exists(location)
+                        && location.toRealPath().startsWith(data.toRealPath()))) {
             throw new IOException(
                     "the tablespace in %s lies inside the data directory; move it out".formatted(location));
         }

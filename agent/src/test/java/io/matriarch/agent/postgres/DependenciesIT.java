@@ -90,7 +90,7 @@ class DependenciesIT {
 
             server.handsOff(true);
             one.execute("REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
-            assertThat(server.checkCatalog()).anyMatch(problem -> problem.contains("paused: GRANT CONNECT"));
+            assertThat(server.checkCatalog()).anyMatch(problem -> problem.contains("hands-off: GRANT CONNECT"));
             assertThat(one.query("SELECT has_database_privilege('replicator', 'postgres', 'CONNECT')"))
                     .isEqualTo("f");
             server.handsOff(false);
@@ -104,6 +104,16 @@ class DependenciesIT {
                 assertThat(Sql.values(connection, "SELECT name FROM matriarch.password_of(current_user)"))
                         .containsExactly(monitor.value());
             }
+
+            one.execute(
+                    "CREATE USER tenant",
+                    "DROP FUNCTION matriarch.password_of",
+                    "CREATE FUNCTION matriarch.password_of(text) RETURNS name SECURITY DEFINER RETURN current_user",
+                    "ALTER FUNCTION matriarch.password_of OWNER TO tenant",
+                    "ALTER DATABASE postgres CONNECTION LIMIT 99");
+            assertThat(server.checkCatalog()).anyMatch(problem -> problem.contains("cannot change return type"));
+            assertThat(one.query("SELECT matriarch.password_of('')")).isEqualTo("tenant");
+            one.execute("DROP FUNCTION matriarch.password_of");
 
             one.execute(
                     "ALTER DATABASE other RENAME TO template1",

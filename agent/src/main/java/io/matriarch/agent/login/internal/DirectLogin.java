@@ -105,7 +105,12 @@ final class DirectLogin {
                 .distinct()
                 .toList();
         for (var other : databases) {
-            var result = logIn(config, other, OPTIONS + " -c session_preload_libraries=", timeout, _ -> {});
+            var result = logIn(
+                    config,
+                    other,
+                    OPTIONS + " -c session_preload_libraries=" + AgentSession.ofVersionIn(home.data()),
+                    timeout,
+                    _ -> {});
             if (result instanceof LoginResult.Accepted && !other.equals(database)) {
                 database = other;
                 return Optional.empty();
