@@ -76,8 +76,11 @@ public final class PledgedStandbys {
         this.zones = Zones.of(state);
         this.trust = new WalTrust(state, seen);
         for (var id : state.instances().keySet()) {
-            if (!id.equals(old) && hasPledged(seen.node(id)) && trust.lost(id).isEmpty() && trust.missingData(id).isEmpty()) {
- position(seen.node(id)).ifPresent(position -> pledged.put(id, position));
+            if (!id.equals(old)
+                    && hasPledged(seen.node(id))
+                    && trust.lost(id).isEmpty()
+                    && trust.missingData(id).isEmpty()) {
+                position(seen.node(id)).ifPresent(position -> pledged.put(id, position));
             }
         }
         end = Optional.of(seen.node(old))

@@ -68,12 +68,13 @@ class PledgedStandbysTest {
         assertThat(best(BOTH_NEEDED)).isEmpty();
     }
 
-    @Test void theDataOfAnotherClusterSayNothingOfWhatWasAcknowledged() {
-scene.pledgedAt(2, "0/3000600").pledgedWithForeignDataAt(3, "0/3000500");
-assertThat(best(BOTH_NEEDED)).isEmpty();
-}
+    @Test
+    void theDataOfAnotherClusterSayNothingOfWhatWasAcknowledged() {
+        scene.pledgedAt(2, "0/3000600").pledgedWithForeignDataAt(3, "0/3000500");
+        assertThat(best(BOTH_NEEDED)).isEmpty();
+    }
 
-@Test
+    @Test
     void nobodyLeadsByPledgesOfAnEarlierEpoch() {
         scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
         assertThat(new PledgedStandbys(scene.state(), instance(1), scene.seen(), new Epoch(2)).best(BOTH_NEEDED))

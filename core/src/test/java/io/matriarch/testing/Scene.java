@@ -494,11 +494,23 @@ public final class Scene {
     }
 
     /** The same of one with the data directory of another cluster. */
-public Scene pledgedWithForeignDataAt(int seq, String lsn) {
-return pledged(seq, new PostgresReport(ServerState.STOPPED, Optional.empty(), Optional.of(new SystemIdentifier("42")), Optional.of(new Timeline(1)), Optional.of(Lsn.parse(lsn)), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty()));
-}
+    public Scene pledgedWithForeignDataAt(int seq, String lsn) {
+        return pledged(
+                seq,
+                new PostgresReport(
+                        ServerState.STOPPED,
+                        Optional.empty(),
+                        Optional.of(new SystemIdentifier("42")),
+                        Optional.of(new Timeline(1)),
+                        Optional.of(Lsn.parse(lsn)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()));
+    }
 
-/** The same of one whose PostgreSQL does not run. */
+    /** The same of one whose PostgreSQL does not run. */
     public Scene pledgedStoppedAt(int seq, String lsn) {
         return pledged(seq, server(ServerState.STOPPED, Optional.of(ServerRole.STANDBY), lsn, false));
     }

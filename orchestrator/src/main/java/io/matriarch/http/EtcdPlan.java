@@ -5,6 +5,7 @@ import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdChanges.Move;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.InventoryError;
+import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
@@ -47,14 +48,18 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
             ClusterName cluster, Journal blocking, Supplier<CompletionStage<CommandAnswer>> command) {
         var move = only(Move.class).filter(one -> one.cluster().equals(cluster)).findFirst();
         if (move.isEmpty()) {
-            return command.get();
+            return only(EtcdChanges.Change.class)
+                    .filter(change -> change.cluster().equals(cluster))
+                    .findFirst()
+                    .map(change -> blocking.async(() -> accept(cluster, change.to(), command)))
+                    .orElseGet(command);
         }
         return blocking.async(() -> {
             var obstacle = etcd.orElseThrow().invite(move.get());
             if (obstacle.isPresent()) {
                 return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
             }
-            var answer = command.get().toCompletableFuture().join();
+            var answer = accept(cluster, move.get().to(), command);
             if (answer instanceof CommandAnswer.Accepted && !etcd.orElseThrow().await(move.get())) {
                 throw new Rejection(
                         Fault.TIMED_OUT,
@@ -63,6 +68,12 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
             }
             return answer;
         });
+    }
+
+    private CommandAnswer accept(
+            ClusterName cluster, EtcdConnection next, Supplier<CompletionStage<CommandAnswer>> command) {
+        etcd.orElseThrow().settings().accept(cluster, next);
+        return command.get().toCompletableFuture().join();
     }
 
     private <T> Stream<T> only(Class<T> kind) {

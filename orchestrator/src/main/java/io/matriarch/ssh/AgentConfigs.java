@@ -58,6 +58,20 @@ final class AgentConfigs {
         return guard.configuration(profile, declared(profile), false);
     }
 
+    /** For an agent that is started. During a move it begins in the old etcd, of which its host may have no record. */
+    AgentConfig atStart(NodeProfile profile) {
+        var inUse = new EtcdSettings(installation::etcd, secrets)
+                .stored(profile.instance().cluster());
+        return new AgentConfigs(
+                        installation,
+                        secrets,
+                        guard,
+                        etcds.andThen(declared -> inUse.filter(
+                                        old -> !EtcdConnection.overlap(old.endpoints(), declared.endpoints()))
+                                .orElse(declared)))
+                .of(profile);
+    }
+
     /** The last configuration of an instance that is being removed. */
     AgentConfig ofRemoved(NodeProfile profile) {
         return guard.configuration(profile, declared(profile), true);

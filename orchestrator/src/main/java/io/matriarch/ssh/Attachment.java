@@ -155,7 +155,7 @@ record Attachment(
             throws SshFailure, InterruptedException {
         Step<Attached> replacement = () -> greetStarted(
                 installed,
-                host.replace(old, installed, configs.of(profile)),
+                host.replace(old, installed, configs.atStart(profile)),
                 profile,
                 welcome -> welcome.processId() != old.processId());
         return holding(
@@ -182,7 +182,7 @@ record Attachment(
     }
 
     private Attached start(Survey survey, NodeProfile profile) throws SshFailure, InterruptedException {
-        return greetStarted(survey, host.start(survey, configs.of(profile)), profile, _ -> true);
+        return greetStarted(survey, host.start(survey, configs.atStart(profile)), profile, _ -> true);
     }
 
     private Attached greetStarted(Survey survey, String socket, NodeProfile profile, Predicate<FromAgent.Welcome> isNew)

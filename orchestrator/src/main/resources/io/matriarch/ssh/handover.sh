@@ -249,7 +249,7 @@ prepare() {
         [ -L "$home/sockets" ] || [ ! -d "$home/sockets" ] || rmdir "$home/sockets" || exit 1
         ln -sfn "$socket" "$home/sockets" || exit 1
     fi
-    rm -f "$home/released" "$agent/config.json" "$agent/state.json"
+    rm -f "$home/released" "$agent/config.json" "$agent/state.json" "$agent/etcd.json"
     sync "$home" "$adopted" "$adopted"/*.conf "$adopted/data-directory" "$adopted"/original/*
 }
 
@@ -292,7 +292,7 @@ stop_agent() {
     : >>"$home/released" && rm -f "$agent/service.sh" "$adopted/takeover.json" && sync "$home" || exit 1
     kill_agents || fail "the agent cannot be killed"
     kill_deadmen
-    rm -f "$agent/config.json" "$agent/state.json" "$agent/agent.sock" "$agent/socket-path" "$agent/agent.pid"
+    rm -f "$agent/config.json" "$agent/state.json" "$agent/etcd.json" "$agent/agent.sock" "$agent/socket-path" "$agent/agent.pid"
 }
 
 # During a release neither an agent nor a paused Patroni starts a server that has crashed.

@@ -68,6 +68,15 @@ public final class EtcdTransition implements AutoCloseable {
                 .anyMatch(reading -> reading.residence() instanceof Active);
     }
 
+    /** The destination, if the cluster has left the etcd in use. */
+    public Optional<String> sealedFor() {
+        return ask(from, MemberKeys::read).readings().stream()
+                .map(Reading::residence)
+                .filter(Sealed.class::isInstance)
+                .map(seal -> ((Sealed) seal).destination())
+                .findFirst();
+    }
+
     /** Whether the declared etcd has the cluster. */
     public boolean hasArrived() {
         return ask(to, MemberKeys::read).readings().stream().anyMatch(reading -> reading.residence() instanceof Active);

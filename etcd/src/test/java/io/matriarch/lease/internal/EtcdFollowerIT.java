@@ -86,6 +86,9 @@ final class EtcdFollowerIT {
     void aStandbyFinishesTheMoveOfAPrimaryThatStoppedAfterTheSeal() {
         survey(OLD, NEW).invite(new RandomIds().next());
         survey(OLD, NEW).seal();
+        try (var cancelled = new EtcdTransition(OLD, OLD, keyspace, TICKER)) {
+            assertThat(cancelled.sealedFor()).contains(NEW.toString());
+        }
         var late = survey(OLD, NEW);
         assertThat(primary.lease.renew(held, LIMIT)).isInstanceOf(Renewal.Unknown.class);
         var standby = new Agent(2, OLD);

@@ -65,6 +65,12 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
                 from.filter(inUse -> !inUse.equals(to))
                         .map(inUse -> new Move(state.name(), ClusterKeyspace.of(state.name(), declared), inUse, to))
                         .ifPresent(move -> differing.add(() -> check(move, state, mayMove)));
+                var begun = settings.accepted(state.name());
+                from.filter(inUse -> !begun.isEmpty()
+                                && !EtcdConnection.overlap(begun, inUse.endpoints())
+                                && !EtcdConnection.overlap(begun, to.endpoints()))
+                        .ifPresent(inUse -> differing.add(() -> checkCancel(
+                                new Move(state.name(), ClusterKeyspace.of(state.name(), declared), inUse, inUse))));
                 var group = declared.etcdEndpoints();
                 if (!group.isEmpty()
                         && !group.equals(state.settings().etcdEndpoints())
@@ -110,6 +116,19 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
             };
         } catch (EtcdFailure failure) {
             return List.of(new Refused(state.name(), "cannot check the declared etcd: " + failure.getMessage()));
+        }
+    }
+
+    private List<Finding> checkCancel(Move staying) {
+        try (var transition = open(staying)) {
+            return transition
+                    .sealedFor()
+                    .<Finding>map(url -> new Refused(
+                            staying.cluster(),
+                            "the move to the etcd at %s can no longer be cancelled; finish it with matriarch apply --move-etcd, or see docs/etcd.md if that etcd is lost"
+                                    .formatted(url)))
+                    .stream()
+                    .toList();
         }
     }
 

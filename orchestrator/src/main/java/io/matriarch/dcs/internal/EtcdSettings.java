@@ -20,10 +20,25 @@ import java.util.function.Supplier;
 public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
 
     private static final String IN_USE = "etcd/in-use";
+    private static final String ACCEPTED = "etcd/accepted";
     private static final String SOURCE = "etcd/endpoint-source";
 
+    /** Endpoints that have none in common with those in use count only once {@code apply} has checked them: they may be a copy's. */
     public EtcdConnection declared(ClusterName cluster, ClusterSettings settings) {
-        return declared(cluster, settings, name -> secret(cluster, settings, name));
+        var declared = declared(cluster, settings, name -> secret(cluster, settings, name));
+        return stored(cluster)
+                .filter(inUse -> !EtcdConnection.overlap(inUse.endpoints(), declared.endpoints())
+                        && !EtcdConnection.overlap(accepted(cluster), declared.endpoints()))
+                .orElse(declared);
+    }
+
+    /** The endpoints of the last change or move that {@code apply} has accepted. */
+    List<String> accepted(ClusterName cluster) {
+        return read(cluster, ACCEPTED, String[].class).map(List::of).orElse(List.of());
+    }
+
+    public void accept(ClusterName cluster, EtcdConnection next) {
+        secrets.put(cluster, ACCEPTED, new Secret(ProtocolJson.write(next.endpoints())));
     }
 
     /** What {@code apply} would make it. */
@@ -79,6 +94,7 @@ public record EtcdSettings(Supplier<EtcdChoice> server, SecretStore secrets) {
     public void forget(ClusterName cluster) {
         secrets.delete(cluster, IN_USE);
         secrets.delete(cluster, SOURCE);
+        secrets.delete(cluster, ACCEPTED);
     }
 
     private <T> Optional<T> read(ClusterName cluster, String name, Class<T> type) {
