@@ -81,14 +81,14 @@ final class EtcdMembersSystemIT {
                 "all: { children: { etcd: { hosts: { %s } } } }".formatted(members));
         Files.writeString(
                 directory.resolve("matriarch.conf"),
-                "matriarch { data-directory = \"%1$s\", ssh { identity-file = \"%1$s/key\", known-hosts = \"%1$s/known_hosts\" } }"
-                        .formatted(directory));
+                "matriarch { data-directory = \"%1$s\", ssh { identity-file = \"%2$s\", known-hosts = \"%3$s\" } }"
+                        .formatted(directory, hosts.adminKey(), hosts.knownHosts()));
         var command = new ArrayList<>(List.of(
                 OrchestratorProcess.javaHome().resolve("bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
                 OrchestratorProcess.ownJar().toAbsolutePath().toString()));
-        command.addAll(List.of("prepare", "inventory.yml", "--config=matriarch.conf", "--accept-new-host-keys"));
+        command.addAll(List.of("prepare", "inventory.yml", "--config=matriarch.conf"));
         command.addAll(List.of("--ssh-user=" + TestHosts.ADMIN, "--ssh-key=" + hosts.adminKey()));
         command.addAll(List.of(options));
         var process = new ProcessBuilder(command)
