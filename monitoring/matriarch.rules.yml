@@ -174,6 +174,58 @@ groups:
         annotations:
           summary: "Replication slot {{ $labels.slot_name }} retains {{ $value | humanize1024 }}B of WAL on {{ $labels.ins }} (threshold 2 GiB)"
 
+      - alert: DiskFilling
+        expr: matriarch_disk_full_in_seconds < 24 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.disk }} disk of {{ $labels.ins }} will be full in about {{ $value | humanizeDuration }} (cause: {{ $labels.cause }})"
+
+      - alert: DiskSpaceLow
+        expr: matriarch_disk_full_in_seconds{cause!=""} >= 24 * 3600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Free space is low on the {{ $labels.disk }} disk of {{ $labels.ins }} (cause: {{ $labels.cause }})"
+
+      - alert: WritesRefused
+        expr: matriarch_disk_writes_refused == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.ins }} refuses writes: its {{ $labels.disk }} disk is almost full (cause: {{ $labels.cause }})"
+          description: "Run `matriarch risk {{ $labels.cls }}` for the free space at which writes resume."
+
+      - alert: TransactionIdWraparound
+        expr: max by (cls, datname) (pg_wraparound_xid_age) > 1e9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The oldest transaction ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
+          description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+
+      - alert: TransactionIdWraparoundImminent
+        expr: max by (cls, datname) (pg_wraparound_xid_age) > 1.7e9
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The oldest transaction ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
+          description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+
+      - alert: MultixactWraparound
+        expr: max by (cls, datname) (pg_wraparound_multixact_age) > 1e9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The oldest multixact ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
+          description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+
+      - alert: MultixactWraparoundImminent
+        expr: max by (cls, datname) (pg_wraparound_multixact_age) > 1.7e9
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The oldest multixact ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
+          description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+
       - alert: ConnectionsNearlyUsedUp
         expr: sum by (cls, ins, ip) (pg_stat_activity_count) > 0.9 * max by (cls, ins, ip) (pg_settings_max_connections)
         for: 5m

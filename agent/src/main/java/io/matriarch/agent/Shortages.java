@@ -4,23 +4,15 @@ import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.internal.disk.DiskLimits;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** What a server that runs is about to run out of, or has: known before a commit fails for it. */
 final class Shortages {
-
-    private static final long GIB = 1L << 30;
-
-    /** Whoever has less than both of these has to do something about it today. */
-    private static final double LITTLE = 0.10;
-
-    private static final long LITTLE_BYTES = 20 * GIB;
-
-    /** And here the next burst of writes finds no room: for data it is refused, for WAL it ends in a panic. */
-    private static final double NOTHING = 0.02;
-
-    private static final long NOTHING_BYTES = GIB;
 
     private static final Duration FAR_BEHIND = Duration.ofMinutes(10);
 
@@ -29,16 +21,21 @@ final class Shortages {
     /** The worst of them. */
     static Optional<Ailment> of(PostgresReport server) {
         var supplies = server.supplies();
-        if (isBelow(supplies.walDisk(), NOTHING, NOTHING_BYTES)) {
+        if (isBelow(supplies.walDisk(), DiskLimits::switchOver)
+                || anyVolume(supplies, volume -> volume.holdsWal() && volume.almostFull())) {
             return Optional.of(Ailment.WAL_DISK_FULL);
         }
-        if (isBelow(supplies.dataDisk(), NOTHING, NOTHING_BYTES)) {
+        if (isBelow(supplies.dataDisk(), DiskLimits::switchOver)
+                || anyVolume(supplies, DiskReport.Volume::almostFull)) {
             return Optional.of(Ailment.DATA_DISK_FULL);
         }
         if (supplies.connections().filter(left -> left <= 0).isPresent()) {
             return Optional.of(Ailment.CONNECTIONS_EXHAUSTED);
         }
-        if (isBelow(supplies.walDisk(), LITTLE, LITTLE_BYTES) || isBelow(supplies.dataDisk(), LITTLE, LITTLE_BYTES)) {
+        if (isBelow(supplies.walDisk(), DiskLimits::low)
+                || isBelow(supplies.dataDisk(), DiskLimits::low)
+                || anyVolume(
+                        supplies, volume -> volume.freeBytes() < volume.limits().low())) {
             return Optional.of(Ailment.DISK_NEARLY_FULL);
         }
         return isFarBehind(supplies) ? Optional.of(Ailment.FAR_BEHIND) : Optional.empty();
@@ -49,10 +46,16 @@ final class Shortages {
         return shortage == Ailment.WAL_DISK_FULL || shortage == Ailment.DATA_DISK_FULL;
     }
 
-    private static boolean isBelow(Optional<Disk> disk, double share, long bytes) {
+    private static boolean isBelow(Optional<Disk> disk, ToLongFunction<DiskLimits> limit) {
         return disk.isPresent()
-                && disk.get().freeBytes() < share * disk.get().totalBytes()
-                && disk.get().freeBytes() < bytes;
+                && disk.get().freeBytes()
+                        < limit.applyAsLong(new DiskLimits(disk.get().totalBytes()));
+    }
+
+    /** These include tablespaces, and count as full until writes may resume. */
+    private static boolean anyVolume(Supplies supplies, Predicate<DiskReport.Volume> condition) {
+        return supplies.space().isPresent()
+                && supplies.space().get().volumes().stream().anyMatch(condition);
     }
 
     private static boolean isFarBehind(Supplies supplies) {

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -138,7 +139,7 @@ sealed interface OperationEnd {
             case InstanceJoined e -> Optional.empty();
             case InstanceLost e -> Optional.empty();
             case InstanceHealthChanged e -> Optional.empty();
-            case InstanceRebuildStarted _, InstanceRebuildRefused _ -> Optional.empty();
+            case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> Optional.empty();
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, PageDamageChanged _, SystemRestored _ ->
                 Optional.empty();
             case InstanceRedeclared e -> Optional.empty();

@@ -7,6 +7,8 @@ import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.WalDamage;
@@ -24,9 +26,15 @@ final class HealthProgress {
 
     private HealthProgress() {}
 
-    static List<InstanceHealthChanged> events(ClusterState state, Observations seen, Instant now) {
-        var events = new ArrayList<InstanceHealthChanged>();
+    static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+        var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
+            Relief.space(seen.node(instance.id()))
+                    .ifPresent(space -> space.steps().stream()
+                            .filter(step -> instance.lastDiskStep()
+                                    .map(step.at()::isAfter)
+                                    .orElse(true))
+                            .forEach(step -> events.add(new DiskStageReached(instance.id(), step, now))));
             seen.node(instance.id())
                     .word()
                     .filter(report -> hasLasted(seen.node(instance.id()), wait(state, report), now))

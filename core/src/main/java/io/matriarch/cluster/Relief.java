@@ -5,6 +5,7 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.Room;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -13,6 +14,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -28,16 +30,22 @@ final class Relief {
     /** Who has only just come to lead is not replaced: should a change be in vain, the next is not tried at once. */
     private static final Duration PAUSE = Duration.ofMinutes(5);
 
+    /** In place of that, for a primary that already refuses writes. */
+    private static final Duration PAUSE_WITHOUT_WRITES = Duration.ofSeconds(15);
+
+    /** For the primary's clean-up to take effect, and for standbys that fill with it to report that. */
+    private static final Duration SETTLING = Duration.ofSeconds(3);
+
     private Relief() {}
 
     static List<ClusterEvent> events(
             ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
-        var isDue = !state.paused() && !now.isBefore(leader.since().plus(PAUSE));
-        if (!isDue || !isFull(seen.node(leader.instance()))) {
+        var primary = seen.node(leader.instance());
+        if (state.paused() || !isFull(primary) || !isDue(leader, primary, now)) {
             return List.of();
         }
         var heirs = state.instances().keySet().stream()
-                .filter(id -> !id.equals(leader.instance()) && hasRoom(seen.node(id)))
+                .filter(id -> !id.equals(leader.instance()) && hasRoom(seen.node(id), primary))
                 .sorted(Comparator.comparing(
                                 (InstanceId id) -> seen.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
@@ -54,6 +62,19 @@ final class Relief {
                 .filter(events -> !events.isEmpty())
                 .findFirst()
                 .orElse(List.of());
+    }
+
+    static Optional<DiskReport> space(NodeView node) {
+        return node.word().flatMap(report -> report.postgres().supplies().space());
+    }
+
+    private static boolean isDue(Leadership leader, NodeView primary, Instant now) {
+        var pause = space(primary).filter(DiskReport::refusesWrites).isPresent() ? PAUSE_WITHOUT_WRITES : PAUSE;
+        var settles = space(primary)
+                .flatMap(_ -> primary.changes().healthAt())
+                .filter(since -> now.isBefore(since.plus(SETTLING)))
+                .isPresent();
+        return !settles && !now.isBefore(leader.since().plus(pause));
     }
 
     private static boolean leadsTo(List<InstanceId> heirs, ClusterEvent event) {
@@ -77,7 +98,17 @@ final class Relief {
         return node.word().flatMap(AgentReport::ailment).filter(ailment::equals).isPresent();
     }
 
-    private static boolean hasRoom(NodeView node) {
-        return !isFull(node) && !suffersFrom(node, Ailment.DISK_NEARLY_FULL) && Room.isAmple(node);
+    /** WAL that it has yet to replay counts twice: as WAL, and as the data that it becomes. */
+    private static boolean hasRoom(NodeView node, NodeView primary) {
+        long backlog = primary.position()
+                .flatMap(
+                        end -> node.postgres().flatMap(PostgresReport::replayed).map(end::bytesAheadOf))
+                .orElse(0L);
+        boolean isAmple = space(node)
+                .map(space -> space.volumes().stream()
+                        .allMatch(volume -> volume.freeBytes() - 2 * backlog
+                                >= volume.limits().takeOver()))
+                .orElseGet(() -> Room.isAmple(node));
+        return !isFull(node) && !suffersFrom(node, Ailment.DISK_NEARLY_FULL) && isAmple;
     }
 }

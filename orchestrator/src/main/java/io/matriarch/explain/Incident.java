@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param id the sequence number of its first event
  * @param kind {@code failure}, {@code manual-failover}, {@code switchover}, {@code restart}, {@code restore}, {@code promotion},
- *     {@code upgrade}, {@code rollback} or {@code commit-wait}
+ *     {@code upgrade}, {@code rollback}, {@code commit-wait} or {@code writes-refused}
  * @param outcome {@code in-progress}, {@code failed-over}, {@code switched-over}, {@code restarted}, {@code recovered}, {@code restored},
  *     {@code promoted}, {@code upgraded}, {@code rolled-back}, {@code aborted}, or {@code interrupted} by a removal or an adoption
  * @param newPrimary absent unless another instance became primary

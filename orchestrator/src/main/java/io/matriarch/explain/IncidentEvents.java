@@ -11,6 +11,7 @@ import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.ClusterRemovalStarted;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -34,6 +35,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +60,13 @@ final class IncidentEvents {
         PROMOTION,
         UPGRADE,
         ROLLBACK,
-        COMMIT_WAIT;
+        COMMIT_WAIT,
+        WRITES_REFUSED;
+
+        /** Whether the primary runs throughout, and only its writes are held up. */
+        boolean isWait() {
+            return this == COMMIT_WAIT || this == WRITES_REFUSED;
+        }
 
         static Optional<Kind> begunBy(ClusterEvent event, ClusterState before) {
             return Optional.ofNullable(
@@ -81,6 +89,9 @@ final class IncidentEvents {
                                 && e.ailment()
                                         .filter(AgentReport.Ailment.COMMITS_WAIT::isRecordedAs)
                                         .isPresent() -> COMMIT_WAIT;
+                        case DiskStageReached e
+                        when before.isLedBy(e.instance()) && e.step().stage() == DiskStep.Stage.WRITES_REFUSED ->
+                            WRITES_REFUSED;
                         case InstanceTaskStarted e
                         when e.kind() == TaskKind.RESTART && before.isLedBy(e.instance()) -> RESTART;
                         default -> null;
@@ -118,6 +129,12 @@ final class IncidentEvents {
         reliedOn = after.leader().flatMap(Leadership::begins);
         timeline = after.leader().map(Leadership::timeline).orElse(timeline);
         open = !isInterrupted() && !(isSettled(after) && acknowledges(after));
+        if (kind == Kind.WRITES_REFUSED
+                && step.event() instanceof DiskStageReached e
+                && e.instance().equals(oldPrimary())
+                && e.step().stage() == DiskStep.Stage.WRITES_RESUMED) {
+            endAt(e.step().at());
+        }
     }
 
     void endAt(Instant at) {
@@ -127,6 +144,9 @@ final class IncidentEvents {
 
     /** A primary that a major upgrade has started has no standby yet. */
     private boolean acknowledges(ClusterState state) {
+        if (kind == Kind.WRITES_REFUSED) {
+            return false;
+        }
         if (kind == Kind.COMMIT_WAIT) {
             return state.standbys().isEmpty()
                     || (last().event() instanceof InstanceJoined joined
@@ -296,6 +316,9 @@ final class IncidentEvents {
                     case FailoverStarted e
                     when e.restored().isPresent() || !e.from().equals(Optional.of(e.to())) -> e.failedAt();
                     case SwitchoverPrepared e -> e.at();
+                    case DiskStageReached e
+                    when step.equals(first()) ->
+                        Collections.max(List.of(e.step().at(), leader().since()));
                     case MajorUpgradeAdvanced e when e.phase().isOffline() -> e.at();
                     // The wait is recorded once it has lasted that long.
                     case InstanceHealthChanged e

@@ -75,8 +75,8 @@ public final class IncidentLog {
         noteLifecycle(event);
         timelines = timelines.after(before, event, state);
         requests.add(entry, before, state);
-        // The failure or the operation that follows a wait for standbys is an incident of its own.
-        open().filter(incident -> incident.kind() == IncidentEvents.Kind.COMMIT_WAIT
+        // The failure or the operation that follows a wait is an incident of its own.
+        open().filter(incident -> incident.kind().isWait()
                         && IncidentEvents.Kind.begunBy(event, before).isPresent())
                 .ifPresent(incident -> incident.endAt(event.at()));
         if (open().isEmpty() && before.leader().isPresent()) {

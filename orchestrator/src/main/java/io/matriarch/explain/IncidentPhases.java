@@ -1,5 +1,6 @@
 package io.matriarch.explain;
 
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverRefused;
@@ -112,6 +113,9 @@ final class IncidentPhases {
                     case InstanceHealthChanged _
                     when step.equals(events.first()) ->
                         new Mark(events.startedAt(), WAIT, "until a synchronous standby streamed");
+                    case DiskStageReached _
+                    when step.equals(events.first()) ->
+                        new Mark(events.startedAt(), WAIT, "until there was free disk space");
                     case PromotionStarted e -> new Mark(at, PROMOTE, "until %s was primary".formatted(e.leader()));
                     case LeaderPromoted e ->
                         new Mark(at, "first-write", "until %s acknowledged a write".formatted(e.leader()));

@@ -69,7 +69,7 @@ final class IncidentSummary {
         return switch (events.kind()) {
             case RESTORE -> unaborted ? "restored" : replaced ? "failed-over" : "aborted";
             case UPGRADE -> replaced ? "failed-over" : UpgradeIncident.isUpgraded(events) ? "upgraded" : "aborted";
-            case COMMIT_WAIT -> "recovered";
+            case COMMIT_WAIT, WRITES_REFUSED -> "recovered";
             case PROMOTION -> replaced ? "failed-over" : "promoted";
             case SWITCHOVER ->
                 !replaced
@@ -101,6 +101,7 @@ final class IncidentSummary {
             case UPGRADE -> "major upgrade on " + old;
             case ROLLBACK -> "rollback of the major upgrade";
             case COMMIT_WAIT -> "commits on %s waited for a synchronous standby".formatted(old);
+            case WRITES_REFUSED -> "%s refused writes because a disk was almost full".formatted(old);
             case PROMOTION -> "promotion of the standby leader " + old;
         };
         return switch (outcome) {
@@ -108,9 +109,7 @@ final class IncidentSummary {
             case "interrupted" -> what + ", whose end is not in the journal";
             case "aborted" -> "%s was aborted; %s remains primary".formatted(what, old);
             case "recovered" ->
-                events.kind() == IncidentEvents.Kind.COMMIT_WAIT
-                        ? what
-                        : "%s was suspected and recovered; no failover".formatted(old);
+                events.kind().isWait() ? what : "%s was suspected and recovered; no failover".formatted(old);
             case "restarted" ->
                 events.kind() == IncidentEvents.Kind.RESTART
                         ? what
@@ -125,7 +124,7 @@ final class IncidentSummary {
                 switch (events.kind()) {
                     case FAILURE -> "failover from %s to %s".formatted(old, next);
                     case MANUAL_FAILOVER -> "%s to %s".formatted(what, next);
-                    case SWITCHOVER, RESTART, RESTORE, PROMOTION, UPGRADE, ROLLBACK, COMMIT_WAIT ->
+                    case SWITCHOVER, RESTART, RESTORE, PROMOTION, UPGRADE, ROLLBACK, COMMIT_WAIT, WRITES_REFUSED ->
                         "%s ended in a failover to %s".formatted(what, next);
                 };
         };
@@ -151,7 +150,7 @@ final class IncidentSummary {
                 Figures.seconds(length),
                 events.steps().stream().map(Step::event).anyMatch(IncidentSummary::showsAnOutage)
                         || start.isEmpty()
-                        || events.kind() == IncidentEvents.Kind.COMMIT_WAIT,
+                        || events.kind().isWait(),
                 length.compareTo(events.before().settings().rto()) <= 0);
     }
 

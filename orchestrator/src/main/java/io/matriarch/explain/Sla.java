@@ -84,6 +84,7 @@ public record Sla(
     private static boolean isPlanned(Incident incident) {
         return !incident.kind().equals("failure")
                 && !incident.kind().equals("commit-wait")
+                && !incident.kind().equals("writes-refused")
                 && !incident.outcome().equals("failed-over");
     }
 }

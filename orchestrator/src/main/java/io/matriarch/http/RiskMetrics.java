@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class RiskMetrics {
 
     private static final List<String> SUBJECTS =
-            List.of("failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages");
+            List.of("failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages", "disk");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -83,6 +83,7 @@ final class RiskMetrics {
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
             case "page-damage" -> "pages";
+            case "disk-filling", "writes-refused" -> "disk";
             default -> finding.severity().equals("critical") ? "failover" : "successor";
         };
     }

@@ -1,8 +1,10 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,5 +31,10 @@ public record Inventory(
     /** The cluster of that name, when the file declares it. */
     public Optional<DeclaredCluster> cluster(ClusterName name) {
         return Optional.ofNullable(clusters.get(name));
+    }
+
+    /** With the defaults that depend on whether a cluster is among {@code current}. */
+    public Inventory withDefaults(Map<ClusterName, ClusterState> current) {
+        return DiskDefaults.decided(TlsDefaults.decided(UnsaidBackups.decided(this, current), current), current);
     }
 }

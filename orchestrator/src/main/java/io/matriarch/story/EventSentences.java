@@ -16,6 +16,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -120,6 +121,7 @@ public final class EventSentences {
             case InstanceJoined e -> "%s joined on timeline %s: %s".formatted(e.instance(), e.timeline(), e.how());
             case InstanceRebuildStarted e -> rebuild(e.instance(), e.rebuild());
             case InstanceRebuildRefused e -> rebuild(e.instance(), e.rebuild());
+            case DiskStageReached e -> e.instance() + ": " + e.step().message();
             case JobStarted e -> IntegritySentences.of(e);
             case BranchOpened e -> IntegritySentences.of(e);
             case JobEnded e -> IntegritySentences.of(e);
@@ -264,7 +266,7 @@ public final class EventSentences {
             case InstanceJoined e -> List.of();
             case InstanceLost e -> List.of();
             case InstanceHealthChanged e -> List.of();
-            case InstanceRebuildStarted _, InstanceRebuildRefused _ -> List.of();
+            case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
             case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
             case BranchOpened e -> IntegritySentences.details(e.result());
             case JobEnded e -> IntegritySentences.details(e.result());

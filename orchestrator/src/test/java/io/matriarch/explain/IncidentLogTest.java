@@ -13,6 +13,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceTaskStarted;
@@ -23,6 +24,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.testing.Failures;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -192,6 +194,26 @@ class IncidentLogTest {
 
             assertThat(incident(scene).loss().text()).startsWith("at least 7 transactions committed");
         });
+    }
+
+    @Test
+    void refusedWritesAreAnOutageByTheAgentsTimes() {
+        var scene = Failures.failover();
+        var from = scene.now();
+        scene.after(Duration.ofHours(1));
+        scene.happened(new DiskStageReached(
+                Scene.instance(2),
+                new DiskStep(DiskStep.Stage.WRITES_REFUSED, "full", from.plusSeconds(60)),
+                scene.now()));
+        assertThat(incident(scene).outcome()).isEqualTo("in-progress");
+        scene.happened(new DiskStageReached(
+                Scene.instance(2),
+                new DiskStep(DiskStep.Stage.WRITES_RESUMED, "free", from.plusSeconds(100)),
+                scene.now()));
+
+        assertThat(incident(scene).kind()).isEqualTo("writes-refused");
+        assertThat(incident(scene).outage())
+                .isEqualTo(new Incident.Outage(Optional.of(from.plusSeconds(60)), 40.0, true, false));
     }
 
     @Test

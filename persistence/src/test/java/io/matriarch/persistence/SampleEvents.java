@@ -19,6 +19,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -93,6 +94,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.AccessRule;
@@ -155,6 +157,10 @@ public final class SampleEvents {
                 new InstanceHealthChanged(TWO, Optional.of("replay stands still"), at(8)),
                 new InstanceRebuildRefused(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.KEEP), at(8)),
                 new InstanceRebuildStarted(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.CLONE), at(8)),
+                new DiskStageReached(
+                        InstanceId.parse("pg-test-9"),
+                        new DiskStep(DiskStep.Stage.WRITES_REFUSED, "writes are refused", at(8)),
+                        at(8)),
                 new ClusterReconfigured(ClusterSettings.defaults(), at(8)),
                 new ClusterPaused(at(9)),
                 new CommandRefused("switchover", "paused", "pg-test is paused", at(10)),

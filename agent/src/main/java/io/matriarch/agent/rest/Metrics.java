@@ -5,7 +5,9 @@ import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.spec.PatroniTags;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +94,41 @@ final class Metrics {
         var certificates = inquiry.certificates();
         metrics.certificates("not_before", "became valid", certificates, ServedCertificate::notBefore);
         metrics.certificates("not_after", "expires", certificates, ServedCertificate::notAfter);
+        server.supplies().space().ifPresent(metrics::disks);
         return metrics.text.toString();
+    }
+
+    private void disks(DiskReport space) {
+        disk("free_bytes", "Free space.", space, false, DiskReport.Volume::freeBytes);
+        disk("size_bytes", "Size of the file system.", space, false, DiskReport.Volume::totalBytes);
+        disk(
+                "writes_refused",
+                "1 while this primary refuses writes because of this disk.",
+                space,
+                true,
+                volume -> space.refusesWrites() && volume.resumeAtBytes().isPresent() ? 1 : 0);
+        disk(
+                "full_in_seconds",
+                "Time until it is full; +Inf without a forecast.",
+                space,
+                true,
+                volume -> volume.untilFull().<Object>map(Duration::toSeconds).orElse("+Inf"));
+    }
+
+    private void disk(
+            String name, String help, DiskReport space, boolean withCause, Function<DiskReport.Volume, Object> value) {
+        text.append("# HELP matriarch_disk_%1$s %2$s\n# TYPE matriarch_disk_%1$s gauge\n".formatted(name, help));
+        for (var volume : space.volumes()) {
+            var cause = volume.cause()
+                    .filter(_ -> withCause)
+                    .map(",cause=\"%s\""::formatted)
+                    .orElse("");
+            text.append("matriarch_disk_%s%s %s\n"
+                    .formatted(
+                            name,
+                            labels.replace("}", ",disk=\"%s\"%s}".formatted(volume.name(), cause)),
+                            value.apply(volume)));
+        }
     }
 
     private void membership(Snapshot seen, Inquiry inquiry) {

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -130,7 +131,8 @@ public final class EventTags {
             case InstanceJoined e -> MEMBERSHIP;
             case InstanceLost e -> MEMBERSHIP;
             case InstanceHealthChanged e -> MEMBERSHIP;
-            case InstanceRebuildStarted _, InstanceRebuildRefused _, PageDamageChanged _ -> MEMBERSHIP;
+            case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
+                MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
             case StandbySetChosen e -> MEMBERSHIP;
             case InstanceTaskStarted e -> TASK;

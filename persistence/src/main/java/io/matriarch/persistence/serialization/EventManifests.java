@@ -16,6 +16,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -98,6 +99,7 @@ public final class EventManifests {
         name(InstanceHealthChanged.class, "instance-health-changed", 1);
         name(InstanceRebuildStarted.class, "instance-rebuild-started", 1);
         name(InstanceRebuildRefused.class, "instance-rebuild-refused", 1);
+        name(DiskStageReached.class, "disk-stage-reached", 1);
         name(JobStarted.class, "job-started", 1);
         name(BranchOpened.class, "branch-opened", 1);
         name(JobEnded.class, "job-ended", 1);

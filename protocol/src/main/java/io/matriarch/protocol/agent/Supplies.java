@@ -1,5 +1,7 @@
 package io.matriarch.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -10,9 +12,20 @@ import java.util.Optional;
  * @param dataDisk the file system of the data directory
  * @param walDisk the file system of the WAL, which may be the same
  * @param behind on a standby, how long ago that was committed which it has applied last, less a delay that is wanted
+ * @param space all file systems with their forecasts; absent from an older agent
  */
 public record Supplies(
-        Optional<Integer> connections, Optional<Disk> dataDisk, Optional<Disk> walDisk, Optional<Duration> behind) {
+        Optional<Integer> connections,
+        Optional<Disk> dataDisk,
+        Optional<Disk> walDisk,
+        Optional<Duration> behind,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DiskReport> space) {
+
+    /** Without forecasts. */
+    public Supplies(
+            Optional<Integer> connections, Optional<Disk> dataDisk, Optional<Disk> walDisk, Optional<Duration> behind) {
+        this(connections, dataDisk, walDisk, behind, Optional.empty());
+    }
 
     public static final Supplies UNKNOWN =
             new Supplies(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -33,11 +46,15 @@ public record Supplies(
 
     /** The same without what only a server that answers can tell. */
     public Supplies disks() {
-        return UNKNOWN.on(dataDisk, walDisk);
+        return new Supplies(Optional.empty(), dataDisk, walDisk, Optional.empty(), space);
     }
 
     /** The same with these disks. */
     public Supplies on(Optional<Disk> data, Optional<Disk> wal) {
-        return new Supplies(connections, data, wal, behind);
+        return new Supplies(connections, data, wal, behind, space);
+    }
+
+    public Supplies with(DiskReport report) {
+        return new Supplies(connections, dataDisk, walDisk, behind, Optional.of(report));
     }
 }

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -118,6 +119,10 @@ final class Evolution {
             case InstanceRebuildRefused e ->
                 state.but()
                         .with(e.instance(), instance -> instance.recorded(e.rebuild()))
+                        .build();
+            case DiskStageReached e ->
+                state.but()
+                        .with(e.instance(), instance -> instance.recorded(e.step()))
                         .build();
             case InstanceLost e -> become(state, e.instance(), Membership.LOST, e.at());
             case LeaderSuspected e ->

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param task what an operator, or the policy, wants done to it and is not done yet
  * @param lastRebuild the id of its last rewind or clone that is in the journal
  * @param integrity its jobs, drills and damaged pages; absent if there are none
+ * @param lastDiskStep the time of its last {@link DiskStep} that is in the journal
  */
 public record InstanceState(
         InstanceSpec spec,
@@ -24,7 +26,8 @@ public record InstanceState(
         Optional<String> ailment,
         Optional<InstanceTask> task,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> lastRebuild,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<IntegrityState> integrity) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<IntegrityState> integrity,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastDiskStep) {
 
     /** Without a rewind or clone on record. */
     public InstanceState(
@@ -33,7 +36,7 @@ public record InstanceState(
             Instant since,
             Optional<String> ailment,
             Optional<InstanceTask> task) {
-        this(spec, membership, since, ailment, task, Optional.empty(), Optional.empty());
+        this(spec, membership, since, ailment, task, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public InstanceId id() {
@@ -41,27 +44,37 @@ public record InstanceState(
     }
 
     InstanceState redeclared(InstanceSpec next) {
-        return new InstanceState(next, membership, since, ailment, task, lastRebuild, integrity);
+        return new InstanceState(next, membership, since, ailment, task, lastRebuild, integrity, lastDiskStep);
     }
 
     public InstanceState become(Membership next, Instant at) {
-        return next == membership ? this : new InstanceState(spec, next, at, ailment, task, lastRebuild, integrity);
+        return next == membership
+                ? this
+                : new InstanceState(spec, next, at, ailment, task, lastRebuild, integrity, lastDiskStep);
     }
 
     public InstanceState suffer(Optional<String> from) {
-        return new InstanceState(spec, membership, since, from, task, lastRebuild, integrity);
+        return new InstanceState(spec, membership, since, from, task, lastRebuild, integrity, lastDiskStep);
     }
 
     public InstanceState begin(InstanceTask next) {
-        return new InstanceState(spec, membership, since, ailment, Optional.of(next), lastRebuild, integrity);
+        return new InstanceState(
+                spec, membership, since, ailment, Optional.of(next), lastRebuild, integrity, lastDiskStep);
     }
 
     public InstanceState finishTask() {
-        return new InstanceState(spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity);
+        return new InstanceState(
+                spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity, lastDiskStep);
     }
 
     InstanceState recorded(Rebuild rebuild) {
-        return new InstanceState(spec, membership, since, ailment, task, Optional.of(rebuild.id()), integrity);
+        return new InstanceState(
+                spec, membership, since, ailment, task, Optional.of(rebuild.id()), integrity, lastDiskStep);
+    }
+
+    InstanceState recorded(DiskStep step) {
+        return new InstanceState(
+                spec, membership, since, ailment, task, lastRebuild, integrity, Optional.of(step.at()));
     }
 
     public IntegrityState integrityOrNone() {
@@ -76,6 +89,7 @@ public record InstanceState(
                 ailment,
                 task,
                 lastRebuild,
-                Optional.of(next).filter(_ -> !next.equals(IntegrityState.NONE)));
+                Optional.of(next).filter(_ -> !next.equals(IntegrityState.NONE)),
+                lastDiskStep);
     }
 }

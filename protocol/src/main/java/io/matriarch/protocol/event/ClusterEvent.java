@@ -18,6 +18,7 @@ public sealed interface ClusterEvent
                 InstanceHealthChanged,
                 InstanceRebuildStarted,
                 InstanceRebuildRefused,
+                DiskStageReached,
                 JobStarted,
                 BranchOpened,
                 JobEnded,

@@ -48,6 +48,12 @@ public record NamedSetting<T>(
             "How long WAL that a rewind has discarded is kept.",
             "a duration such as 30d",
             text -> Units.duration(text).filter(Duration::isPositive));
+    public static final NamedSetting<Boolean> DISK_FULL_READ_ONLY = declare(
+            "pg_disk_full_read_only",
+            "",
+            "Whether a primary refuses writes while a disk is almost full. If not set, a new cluster does and an existing one stays as it is.",
+            "true or false",
+            NamedSetting::flag);
     public static final NamedSetting<Boolean> SLOT_SYNC = declare(
             "pg_slot_sync",
             "true",
@@ -292,6 +298,7 @@ public record NamedSetting<T>(
                         SECRETS_REVISION,
                         SYNC_STRICT,
                         SYNC_NODE_COUNT,
+                        DISK_FULL_READ_ONLY,
                         MEMBER_NAMES,
                         HOST_NAMES,
                         REST_KEEPS_PASSWORD,

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.ClusterRemovalStarted;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.DiskStageReached;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverDeferred;
@@ -81,6 +82,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -330,6 +332,7 @@ final class RandomEvents {
                 new ArchiveGapFound(d.id(), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), d.at());
             case 64 -> new PageDamageChanged(d.id(), Optional.of("checksum failure"), d.at());
             case 65 -> new SystemRestored(d.operationId(), d.id(), new SystemIdentifier("14"), 14, d.at());
+            case 66 -> new DiskStageReached(d.id(), new DiskStep(DiskStep.Stage.FILLING, "low", d.at()), d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }
