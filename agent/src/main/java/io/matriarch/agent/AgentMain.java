@@ -184,6 +184,8 @@ public final class AgentMain {
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             server.certify();
+            server.handsOff(config.keepsHandsOff());
+            server.guardDisks();
             var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
                     config,
@@ -215,6 +217,7 @@ public final class AgentMain {
             if (end == AgentLoop.End.RETIRED && !signalled.get()) {
                 // The instance has left its cluster.
                 files.disableStartAtBoot();
+                server.releaseDisks();
                 backups.integrity().ifPresent(IntegrityWork::dropAll);
             }
             return switch (end) {

@@ -53,7 +53,7 @@ public final class ClusterReactions {
     private final Observations seen;
     private final Instant now;
     private final IdGenerator ids;
-    /** Whether an agent decides, which leaves everything but failover and rejoin to an orchestrator. */
+    /** Whether an agent decides, which leaves everything but failover, rejoin and {@link Relief} to an orchestrator. */
     private final boolean byAgent;
 
     private ClusterReactions(ClusterState state, Observations seen, Instant now, IdGenerator ids, boolean byAgent) {
@@ -203,7 +203,7 @@ public final class ClusterReactions {
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             events.addAll(Scheduling.events(state, seen, now, ids));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
             events.addAll(Relief.events(state, leader, seen, now, ids));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {

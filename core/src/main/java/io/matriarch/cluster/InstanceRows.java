@@ -16,6 +16,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
@@ -105,6 +106,11 @@ final class InstanceRows {
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
                                         leads ? withoutStandby(state, seen) : "",
+                                        Relief.space(node)
+                                                        .filter(DiskReport::refusesWrites)
+                                                        .isPresent()
+                                                ? "writes are refused"
+                                                : "",
                                         instance.integrityOrNone()
                                                 .pageDamage()
                                                 .map(found -> "damaged pages: " + found.what())

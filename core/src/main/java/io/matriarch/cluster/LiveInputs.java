@@ -6,9 +6,13 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.evidence.Observed;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a cluster's actor would decide on now, for forecasts and dry runs outside of it.
@@ -16,9 +20,20 @@ import java.util.Optional;
  * @param at by the actor's clock
  * @param replication the primary's {@code pg_stat_replication}, from the same moment as its WAL position
  * @param refusal why the actor would take no command that changes the primary, whatever the policy says
+ * @param disks of the instances whose agents report them
  */
 public record LiveInputs(
-        Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
+        Instant at,
+        Observed observed,
+        List<PostgresReport.StandbyLink> replication,
+        Optional<Refusal> refusal,
+        Optional<SortedMap<InstanceId, DiskReport>> disks) {
+
+    /** Without disks. */
+    public LiveInputs(
+            Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
+        this(at, observed, replication, refusal, Optional.empty());
+    }
 
     public LiveInputs {
         replication = List.copyOf(replication);
@@ -26,6 +41,8 @@ public record LiveInputs(
 
     /** Those of a cluster with that state and those observations. */
     public static LiveInputs of(ClusterState state, Observations seen, Instant now, Optional<Refusal> refusal) {
+        var disks = new TreeMap<InstanceId, DiskReport>();
+        state.instances().keySet().forEach(id -> Relief.space(seen.node(id)).ifPresent(space -> disks.put(id, space)));
         return new LiveInputs(
                 now,
                 RecordedObservations.of(state, seen, true),
@@ -33,6 +50,7 @@ public record LiveInputs(
                         .flatMap(leader -> seen.node(leader.instance()).postgres())
                         .map(PostgresReport::standbys)
                         .orElse(List.of()),
-                refusal);
+                refusal,
+                Optional.of(disks));
     }
 }

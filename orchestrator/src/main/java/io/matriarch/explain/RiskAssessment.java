@@ -74,6 +74,7 @@ public final class RiskAssessment {
         findings.addAll(BackupRisk.of(view, live.at()));
         var integrity = new IntegrityRisk(state, RecordedObservations.restore(live.observed()), live.at());
         findings.addAll(integrity.findings());
+        live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(state.settings(), disks)));
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));
         var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));
         return new Risk(

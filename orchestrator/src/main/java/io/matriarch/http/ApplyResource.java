@@ -20,8 +20,6 @@ import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.SecretSource;
-import io.matriarch.inventory.TlsDefaults;
-import io.matriarch.inventory.UnsaidBackups;
 import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
@@ -191,7 +189,7 @@ final class ApplyResource {
             List<Placements.Conflict> conflicts) {
         var current = new TreeMap<ClusterName, ClusterState>();
         views.forEach(view -> current.put(view.state().name(), view.state()));
-        var inventory = TlsDefaults.decided(UnsaidBackups.decided(declared, current), current);
+        var inventory = declared.withDefaults(current);
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         views.forEach(view -> parameters.putAll(view.parameters()));
         return switch (ApplyPlan.of(inventory, current, parameters, clock.instant())) {

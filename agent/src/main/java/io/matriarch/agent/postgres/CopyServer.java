@@ -81,6 +81,7 @@ final class CopyServer {
         if (programs.major() == 14) {
             settings.add("stats_temp_directory=pg_stat_tmp");
         }
+        DiskOverrides.exclude(directory.data(), files);
         append("postgresql.conf", List.of("data_directory=" + directory.data()));
         configure(settings);
         start();

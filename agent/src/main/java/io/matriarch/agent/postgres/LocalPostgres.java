@@ -71,6 +71,7 @@ public final class LocalPostgres implements PostgresServer {
     private final Canaries canaries;
     private final ServerLog log;
     private final UserSlots slots;
+    private final DiskGuard disks;
     private final UpgradeSteps upgrade;
     private final WalStorage storage;
     private final DeclaredParameters parameters;
@@ -136,6 +137,7 @@ public final class LocalPostgres implements PostgresServer {
         wal = new OwnWal(
                 home.data(), new WalMark(home.directory().resolve("wal-position")), inspection, postmaster, waiting);
         histories = new HistoryFiles(home.data(), files);
+        disks = new DiskGuard(home, files, postmaster, () -> this.settings, () -> handsOff, waiting, clock);
         comparison = new Comparison(
                 home,
                 () -> this.settings,
@@ -179,6 +181,16 @@ public final class LocalPostgres implements PostgresServer {
         installation.certify(settings);
     }
 
+    /** From now on a filling disk is reported and acted on. */
+    public void guardDisks() {
+        disks.start();
+    }
+
+    /** Deletes the reserve files and lifts a refusal of writes, for good. */
+    public void releaseDisks() {
+        disks.retire();
+    }
+
     @Override
     public DataDirectory inspect() {
         return inspection.look();
@@ -192,6 +204,7 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome cloneFrom(Upstream source, Upstream leader, Consumer<Progress> progress) {
         return during(ServerState.CLONING, programs -> {
+            disks.requireSpaceForClone();
             var outcome = provisioning.cloneFrom(source, leader, settings, programs, progress);
             if (outcome instanceof Outcome.Done) {
                 wasReplaced();
@@ -476,7 +489,7 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private PostgresReport onItsDisks(PostgresReport report) {
-        return report.with(report.supplies()
+        return report.with(disks.complete(report.supplies())
                 .on(DiskSpace.at(home.data()), DiskSpace.at(home.data().resolve("pg_wal"))));
     }
 
@@ -641,6 +654,7 @@ public final class LocalPostgres implements PostgresServer {
         observing.close();
         canaries.close();
         slots.close();
+        disks.close();
     }
 
     /** Work on a server of which no process may be left. */

@@ -34,6 +34,12 @@ final class PostgresExporter {
                 - database: { usage: LABEL, description: Name of the database }
                 - active: { usage: GAUGE, description: Flag indicating if the slot is active }
                 - pg_wal_lsn_diff: { usage: GAUGE, description: Replication lag in bytes }
+            pg_wraparound:
+              query: SELECT datname, age(datfrozenxid) AS xid_age, mxid_age(datminmxid) AS multixact_age FROM pg_database
+              metrics:
+                - datname: { usage: LABEL, description: Name of the database }
+                - xid_age: { usage: GAUGE, description: Age of the oldest unfrozen transaction ID }
+                - multixact_age: { usage: GAUGE, description: Age of the oldest multixact ID }
             """;
 
     private PostgresExporter() {}
