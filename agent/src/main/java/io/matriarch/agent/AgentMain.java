@@ -171,6 +171,8 @@ public final class AgentMain {
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             server.certify();
+            server.handsOff(config.keepsHandsOff());
+            server.guardDisks();
             server.watchDependencies(troubles::tell);
             var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
@@ -204,6 +206,7 @@ public final class AgentMain {
                 // The instance has left its cluster.
                 files.forgetEtcd();
                 files.disableStartAtBoot();
+                server.releaseDisks();
                 backups.integrity().ifPresent(IntegrityWork::dropAll);
             }
             return switch (end) {

@@ -7,10 +7,14 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.evidence.Observed;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a cluster's actor would decide on now, for forecasts and dry runs outside of it.
@@ -19,27 +23,31 @@ import java.util.stream.Stream;
  * @param replication the primary's {@code pg_stat_replication}, from the same moment as its WAL position
  * @param refusal why the actor would take no command that changes the primary, whatever the policy says
  * @param conditions what reachable agents report as wrong around PostgreSQL, each beginning with the instance
+ * @param disks of the instances whose agents report them
  */
 public record LiveInputs(
         Instant at,
         Observed observed,
         List<PostgresReport.StandbyLink> replication,
         Optional<Refusal> refusal,
-        List<String> conditions) {
+List<String> conditions, Optional<SortedMap<InstanceId, DiskReport>> disks) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
-        conditions = List.copyOf(conditions);
+        // An orchestrator of an earlier release sends none.
+conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
-    /** Without conditions. */
+    /** Without conditions and disks. */
     public LiveInputs(
             Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
-        this(at, observed, replication, refusal, List.of());
+        this(at, observed, replication, refusal, List.of(), Optional.empty());
     }
 
     /** Those of a cluster with that state and those observations. */
     public static LiveInputs of(ClusterState state, Observations seen, Instant now, Optional<Refusal> refusal) {
+        var disks = new TreeMap<InstanceId, DiskReport>();
+        state.instances().keySet().forEach(id -> Relief.space(seen.node(id)).ifPresent(space -> disks.put(id, space)));
         return new LiveInputs(
                 now,
                 RecordedObservations.of(state, seen, true),
@@ -51,7 +59,7 @@ public record LiveInputs(
                 state.instances().keySet().stream()
                         .flatMap(id -> seen.node(id).word().stream())
                         .flatMap(LiveInputs::conditionsOf)
-                        .toList());
+                        .toList(), Optional.of(disks));
     }
 
     private static Stream<String> conditionsOf(AgentReport report) {
