@@ -36,6 +36,7 @@ record Around(
         poolers.consider(config);
         logs.consider(config);
         callbacks.consider(state);
+        state.server().seen().supplies().space().ifPresent(disks -> sidecars.considerReadOnly(disks.refusesWrites()));
         etcd.consider(config.settings(), state.pledge().isToLead());
         if (sidecars.hasBegun() || !mayFindItselfLeading(state)) {
             sidecars.consider(new Situation(

@@ -12,9 +12,9 @@ import io.matriarch.protocol.internal.disk.DiskReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What a cluster's actor would decide on now, for forecasts and dry runs outside of it.
@@ -30,18 +30,17 @@ public record LiveInputs(
         Observed observed,
         List<PostgresReport.StandbyLink> replication,
         Optional<Refusal> refusal,
-List<String> conditions, Optional<SortedMap<InstanceId, DiskReport>> disks) {
+        Optional<List<String>> conditions,
+        Optional<SortedMap<InstanceId, DiskReport>> disks) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
-        // An orchestrator of an earlier release sends none.
-conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
     /** Without conditions and disks. */
     public LiveInputs(
             Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
-        this(at, observed, replication, refusal, List.of(), Optional.empty());
+        this(at, observed, replication, refusal, Optional.empty(), Optional.empty());
     }
 
     /** Those of a cluster with that state and those observations. */
@@ -56,10 +55,11 @@ conditions = conditions == null ? List.of() : List.copyOf(conditions);
                         .map(PostgresReport::standbys)
                         .orElse(List.of()),
                 refusal,
-                state.instances().keySet().stream()
+                Optional.of(state.instances().keySet().stream()
                         .flatMap(id -> seen.node(id).word().stream())
                         .flatMap(LiveInputs::conditionsOf)
-                        .toList(), Optional.of(disks));
+                        .toList()),
+                Optional.of(disks));
     }
 
     private static Stream<String> conditionsOf(AgentReport report) {

@@ -67,7 +67,7 @@ public final class RiskAssessment {
         var ruling = forecast.afterHostLoss();
         var primary = state.leader().orElseThrow().instance();
         findObstacles(ruling, primary);
-        live.conditions().forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
+        live.conditions().orElse(List.of()).forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
         var successor = ruling.target().filter(_ -> !state.isOutdated());
         var outage = successor.map(next -> outage(next).plus(untilAlone(ruling, primary)));
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));

@@ -15,8 +15,8 @@ import java.util.function.Function;
 /** The {@link Risk} of each cluster as gauges. A figure that is not known has no sample. */
 final class RiskMetrics {
 
-    private static final List<String> SUBJECTS =
-            List.of("failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages", "condition", "disk");
+    private static final List<String> SUBJECTS = List.of(
+            "failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages", "condition", "disk");
 
     private final MultiGauge possible;
     private final MultiGauge outages;

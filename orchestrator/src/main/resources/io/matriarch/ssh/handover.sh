@@ -306,13 +306,18 @@ start_if_stopped() {
 
 # Takes out what only makes sense under an agent: no restart after a crash, and a standby that would wait for ever once promoted.
 leave_alone() {
+    # No agent would lift a refusal of writes.
+    rm -f "$home/disk.conf" "$home/disk.json"
+    for place in "$home/" "$data/../" "$data/pg_wal/../" "$data/pgsql_tmp." "$data/pg_wal/pgsql_tmp."; do
+        rm -f "$place${home##*/}.reserve"
+    done
     rm -rf "$data/matriarch.adopted"
     if [ -e "$adopted/original/start.conf" ]; then
         read_paths
         replace_file "$start_conf" 644 <"$adopted/original/start.conf" || exit 1
     fi
     if grep -qs '^matriarch\.parameters = ' "$data/postgresql.conf"; then
-        sed -i -e '/^restart_after_crash = /d' -e '/^synchronous_standby_names = .*"nobody"/d' "$data/postgresql.conf" || exit 1
+        sed -i -e '/^restart_after_crash = /d' -e '/ # while a disk fills$/d' -e '/^synchronous_standby_names = .*"nobody"/d' "$data/postgresql.conf" || exit 1
         find_server
         kill -HUP "$postmaster"
     fi

@@ -35,10 +35,14 @@ final class DataReplacement {
 
     /** A name for a directory to build in; earlier attempts that did not get finished are deleted. */
     Path fresh(String stamp) throws IOException {
+        deleteUnfinished();
+        return sibling(NEW, stamp);
+    }
+
+    void deleteUnfinished() throws IOException {
         for (var unfinished : ServerFiles.siblings(data, NEW)) {
             delete(unfinished);
         }
-        return sibling(NEW, stamp);
     }
 
     /** Moves what is there aside and {@code fresh} into its place. */

@@ -5,6 +5,7 @@ import io.matriarch.disk.internal.DiskPolicy;
 import io.matriarch.disk.internal.DiskPolicy.Action;
 import io.matriarch.disk.internal.DiskPolicy.Role;
 import io.matriarch.disk.internal.DiskState;
+import io.matriarch.disk.internal.WalRetention;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.internal.disk.DiskReport;
@@ -42,6 +43,7 @@ final class DiskGuard implements AutoCloseable {
     private static final Duration CHECKPOINT = Duration.ofMinutes(10);
     private static final Duration BETWEEN_CHECKPOINTS = Duration.ofSeconds(1);
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
+    private static final Duration RECONNECT = Duration.ofSeconds(10);
     private static final Duration STOP = Duration.ofSeconds(2);
 
     private final Home home;
@@ -62,7 +64,12 @@ final class DiskGuard implements AutoCloseable {
     private DiskState saved = DiskState.NONE;
     private Optional<Thread> checkpoint = Optional.empty();
     private Deadline nextWarning;
+    private Deadline allReconnecting;
     private boolean mustReload;
+    private Role lastRole = Role.STOPPED;
+    /** Until when the consumer of each slot may just be reconnecting. */
+    private final Map<String, Deadline> reconnecting = new HashMap<>();
+
     private volatile Optional<DiskReport> report = Optional.empty();
 
     DiskGuard(
@@ -84,6 +91,7 @@ final class DiskGuard implements AutoCloseable {
         barrier = new WriteBarrier(
                 sql, database -> new Sql(() -> Sql.Target.inside(home, settings.get(), database), waiting.ticker()));
         nextWarning = waiting.deadline(Duration.ZERO);
+        allReconnecting = nextWarning;
     }
 
     void start() {
@@ -104,6 +112,7 @@ final class DiskGuard implements AutoCloseable {
     void requireSpaceForClone() throws IOException {
         for (var volume : report.map(DiskReport::volumes).orElse(List.of())) {
             if (volume.almostFull()) {
+                new DataReplacement(home.data(), files).deleteUnfinished();
                 throw new IOException("not enough disk space: the %s disk is almost full".formatted(volume.name()));
             }
         }
@@ -154,12 +163,31 @@ final class DiskGuard implements AutoCloseable {
                     .read(volume));
         }
         var role = role();
+        if (role != lastRole && !state.episodes().isEmpty()) {
+            allReconnecting = waiting.deadline(RECONNECT);
+        }
+        lastRole = role;
         var asks = role != Role.STOPPED && measured.stream().anyMatch(DiskPolicy.Volume::dependsOnWal);
         return new DiskPolicy.Input(
                 measured,
                 role,
                 settings.get().cluster().value(NamedSetting.DISK_FULL_READ_ONLY).orElse(false),
-                asks ? sql.ask(QUERY, DiskQueries::wal).toOptional() : Optional.empty());
+                asks ? sql.ask(QUERY, DiskQueries::wal).toOptional().map(this::withReconnecting) : Optional.empty());
+    }
+
+    private WalRetention withReconnecting(WalRetention wal) {
+        reconnecting.values().removeIf(Deadline::hasPassed);
+        wal.slots().stream()
+                .filter(WalRetention.Slot::active)
+                .forEach(slot -> reconnecting.put(slot.name(), waiting.deadline(RECONNECT)));
+        var slots = wal.slots().stream()
+                .map(slot -> new WalRetention.Slot(
+                        slot.name(),
+                        slot.bytes(),
+                        reconnecting.containsKey(slot.name()) || !allReconnecting.hasPassed(),
+                        slot.synchronous()))
+                .toList();
+        return new WalRetention(wal.bytes(), wal.segmentBytes(), wal.keepBytes(), wal.unarchivedBytes(), slots);
     }
 
     private Role role() {

@@ -8,10 +8,13 @@ import java.util.ArrayList;
 /** What {@link DiskGuard} asks of PostgreSQL. */
 final class DiskQueries {
 
+    /** If ALTER SYSTEM has set the limit of slots, the agent cannot lower it, and their WAL counts as kept. */
     private static final String WAL = """
             SELECT e.lsn - '0/0' - (('x' || left(o.name, 8))::bit(32)::bigint << 32)
                        - ('x' || right(o.name, 8))::bit(32)::bigint * e.segment AS bytes,
-                   e.segment, pg_size_bytes(current_setting('wal_keep_size')) AS keep,
+                   e.segment, greatest(pg_size_bytes(current_setting('wal_keep_size')),
+                       (SELECT e.lsn - min(restart_lsn) FROM pg_replication_slots, pg_settings
+                        WHERE name = 'max_slot_wal_keep_size' AND sourcefile LIKE '%.auto.conf')) AS keep,
                    e.segment * (SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name ~ '^.{24}[.]ready$') AS unarchived,
                    s.slot_name, e.lsn - s.restart_lsn AS retained, s.active,
                    translate(lower(current_setting('synchronous_standby_names')), '-', '_') ~ ('"' || s.slot_name || '[@"]') AS synchronous
@@ -37,7 +40,7 @@ final class DiskQueries {
                     LEFT JOIN pg_ls_dir(CASE WHEN entry ~ 'fileset$' THEN directory || '/' || entry END, true, false) part ON true
                     GROUP BY 1) t
                 JOIN pg_stat_activity a USING (pid)
-                WHERE CASE WHEN bytes > %d AND a.state = 'active' THEN pg_cancel_backend(a.pid) END""".formatted(String.join(",", volume.tablespaceOids()), aboveBytes);
+                WHERE CASE WHEN bytes > %d THEN CASE a.state WHEN 'active' THEN pg_cancel_backend(a.pid) ELSE pg_terminate_backend(a.pid) END END""".formatted(String.join(",", volume.tablespaceOids()), aboveBytes);
     }
 
     static WalRetention wal(Connection connection) throws SQLException {

@@ -32,6 +32,11 @@ final class WriteBarrier {
 
     private static final List<String> EXEMPT = List.of("matriarch", "matriarch-maintenance");
 
+    /** A transaction has an ID from its first write on, except in a concurrent index build. */
+    private static final String WRITES =
+            "(backend_xid IS NOT NULL OR pid IN (SELECT pid FROM pg_stat_progress_create_index))"
+                    + " AND wait_event IS DISTINCT FROM 'SyncRep'";
+
     private static final Pattern FREES_SPACE = Pattern.compile(
             "(?is)\\s*((drop|truncate|vacuum(?!.*\\bfull\\b)|checkpoint|set|begin|commit|end|rollback)\\b.*)?");
 
@@ -80,10 +85,7 @@ final class WriteBarrier {
         for (var session : others) {
             if (session.writes()) {
                 LOG.debug("terminating backend {}, which writes to a full disk", session.pid());
-                signal(
-                        "pg_terminate_backend",
-                        session,
-                        "backend_xid IS NOT NULL AND wait_event IS DISTINCT FROM 'SyncRep'");
+                signal("pg_terminate_backend", session, WRITES);
             } else if (session.blocked() && session.client()) {
                 signal("pg_cancel_backend", session, "wait_event_type = 'Lock'");
             }
@@ -106,19 +108,18 @@ final class WriteBarrier {
                 "SELECT %s(pid) FROM pg_stat_activity WHERE pid = %d AND %s".formatted(function, session.pid(), still));
     }
 
-    /** A transaction has an ID from its first write on. */
     private List<Session> sessions(Connection connection) throws SQLException {
         var pids = holders.values().stream().map(Holder::pid).collect(Collectors.joining(","));
         var query = """
                 SELECT pid, datname, application_name, query, backend_type = 'client backend' AS client,
-                       backend_xid IS NOT NULL AND wait_event IS DISTINCT FROM 'SyncRep' AS writes,
+                       %s AS writes,
                        CASE WHEN wait_event_type = 'Lock' THEN pg_blocking_pids(pid) && '{%s}' END AS blocked,
                        state = 'active' AND query ~* 'drop\\s+database' AS drops_database,
                        CASE WHEN backend_xid IS NOT NULL AND xact_start > %s THEN l.tables END AS tables
                 FROM pg_stat_activity
                 LEFT JOIN (SELECT pid, string_agg(relation::text, ',') AS tables FROM pg_locks WHERE mode = 'RowExclusiveLock' GROUP BY pid) l USING (pid)
                 WHERE xact_start IS NOT NULL AND datname IS NOT NULL AND query IS NOT NULL
-                  AND backend_type NOT IN ('autovacuum worker', 'parallel worker', 'walsender')""".formatted(pids, Quoting.literal(since.orElseThrow()));
+                  AND backend_type NOT IN ('autovacuum worker', 'parallel worker', 'walsender')""".formatted(WRITES, pids, Quoting.literal(since.orElseThrow()));
         var sessions = new ArrayList<Session>();
         try (var statement = connection.createStatement();
                 var rows = statement.executeQuery(query)) {

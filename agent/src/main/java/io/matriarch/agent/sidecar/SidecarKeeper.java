@@ -35,6 +35,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Optional<PoolerVersion> pooler;
     private final Optional<HaproxyVersion> haproxy;
     private Optional<Situation> situation = Optional.empty();
+    private boolean readOnly;
 
     /**
      * @param directory of the instance; each sidecar has one of its own in there
@@ -72,6 +73,27 @@ public final class SidecarKeeper implements AutoCloseable {
             worker.suspend(next.config().keepsHandsOff());
             worker.want(Optional.ofNullable(wanted.get(name)));
         });
+    }
+
+    /** A pool tells clients the parameters of its first server connection until RECONNECT, also {@code default_transaction_read_only}. */
+    public synchronized void considerReadOnly(boolean now) {
+        if (readOnly && !now) {
+            for (var sidecar : situation.map(this::wanted).orElse(List.of())) {
+                if (sidecar.reload() instanceof Reload.Console console) {
+                    Thread.startVirtualThread(
+                            () -> reconnect(directory.resolve(sidecar.name()).resolve(console.socket())));
+                }
+            }
+        }
+        readOnly = now;
+    }
+
+    private void reconnect(Path socket) {
+        try {
+            new PoolerConsole(socket, waiting).tell(List.of("RECONNECT"));
+        } catch (IOException failure) {
+            LOG.warn("cannot send RECONNECT to {}: {}", socket, failure.getMessage());
+        }
     }
 
     private synchronized Situation current() {

@@ -22,6 +22,7 @@ public final class DiskPolicy {
     private static final String READ_ONLY = "default_transaction_read_only";
     private static final String SLOT_LIMIT = "max_slot_wal_keep_size";
     private static final String WAL_KEEP = "wal_keep_size";
+    private static final String ARCHIVE_TIMEOUT = "archive_timeout";
 
     /** Without it, a disk that only the clean-up keeps from filling would begin an episode every few seconds. */
     private static final Duration CALM = Duration.ofMinutes(5);
@@ -179,6 +180,12 @@ public final class DiskPolicy {
                         .filter(_ -> volume.freeBytes() < volume.limits().refuseWrites()));
         var episode = new Episode(cleansUp, fullSince, calmSince);
         episodes.put(volume.name(), episode);
+        if (input.mayRefuse()
+                && input.role() != Role.STOPPED
+                && (fullSince.isPresent() || (isFilledByQueries(volume) && needsSlots(volume, episode)))) {
+            actions.add(new Action.CancelTemporaryFiles(
+                    volume.name(), volume.limits().refuseWrites() / 4));
+        }
         if (cleansUp && volume.holdsWal()) {
             parameters.put("wal_recycle", "off");
             input.wal().ifPresentOrElse(wal -> trim(volume, episode, wal), () -> keepTrimming(volume, episode));
@@ -188,6 +195,7 @@ public final class DiskPolicy {
     private void keepTrimming(Volume volume, Episode episode) {
         parameters.compute(WAL_KEEP, (name, _) -> before.parameters().get(name));
         if (needsSlots(volume, episode)) {
+            parameters.compute(ARCHIVE_TIMEOUT, (name, _) -> before.parameters().get(name));
             parameters.compute(SLOT_LIMIT, (name, _) -> before.parameters().get(name));
             releasing.addAll(before.releasing());
         }
@@ -202,6 +210,10 @@ public final class DiskPolicy {
     private void trim(Volume volume, Episode episode, WalRetention wal) {
         var margin = volume.limits().refuseWrites();
         parameters.put(WAL_KEEP, megabytes(Math.min(wal.keepBytes(), margin / 2)));
+        if (episode.fullSince().isPresent() && wal.unarchivedBytes() > wal.segmentBytes()) {
+            // The heartbeat write would go on adding a segment for each timeout.
+            parameters.put(ARCHIVE_TIMEOUT, "0");
+        }
         var worthwhile = Math.max(margin / 4, 2 * wal.segmentBytes());
         var needed = wal.neededWith(wal.slots().stream().filter(slot -> !mayRelease(slot, volume, episode)));
         // The oldest alone may free enough.
@@ -226,7 +238,11 @@ public final class DiskPolicy {
     }
 
     private boolean mayRelease(Slot slot, Volume volume, Episode episode) {
-        if (!slot.active() && !slot.synchronous()) {
+        if (isFilledByQueries(volume)) {
+            return false;
+        }
+        // A standby's copy of a slot is inactive also while the original is in use.
+        if (!slot.active() && !slot.synchronous() && input.role() == Role.PRIMARY) {
             return needsSlots(volume, episode);
         }
         var rank = slot.synchronous() ? 2 : 1;
@@ -237,18 +253,19 @@ public final class DiskPolicy {
                 : volume.freeBytes() < volume.limits().refuseWrites() / rank;
     }
 
+    /** That space comes back when they end. */
+    private static boolean isFilledByQueries(Volume volume) {
+        return volume.cause().equals(Optional.of(DiskCause.TEMPORARY));
+    }
+
     /** A standby and a stopped server get the parameter too, so that they refuse from their first moment as primary. */
     private boolean refuse() {
         var full = input.volumes().stream()
                 .map(volume -> reported(volume, episodes, input))
                 .filter(volume -> input.mayRefuse() && volume.resumeAtBytes().isPresent())
                 .toList();
-        for (var volume : full) {
+        if (!full.isEmpty()) {
             parameters.put(READ_ONLY, "on");
-            if (input.role() != Role.STOPPED) {
-                actions.add(new Action.CancelTemporaryFiles(
-                        volume.name(), volume.limits().refuseWrites() / 4));
-            }
         }
         var refuses = !full.isEmpty() && input.role() == Role.PRIMARY;
         if (refuses && !before.refusesWrites()) {

@@ -29,11 +29,11 @@ class DiskPolicyTest {
     private Reserve reserve = Reserve.PRESENT;
     private boolean mayRefuse = true;
     private long unarchived;
+    private DiskCause cause = DiskCause.WAL;
     private List<Slot> slots = List.of();
 
     private List<Action> free(long bytes) {
-        var volume = new DiskPolicy.Volume(
-                "data", bytes, limits, true, reserve, Optional.empty(), Optional.of(DiskCause.WAL));
+        var volume = new DiskPolicy.Volume("data", bytes, limits, true, reserve, Optional.empty(), Optional.of(cause));
         var wal = new WalRetention(200 * MIB, 16 * MIB, 16 * MIB, unarchived, slots);
         var plan =
                 DiskPolicy.decide(state, new DiskPolicy.Input(List.of(volume), role, mayRefuse, Optional.of(wal)), now);
@@ -68,6 +68,24 @@ class DiskPolicyTest {
             assertThat(free(size / 10)).isEmpty();
             assertThat(state).isEqualTo(DiskState.NONE);
         }
+    }
+
+    @Test
+    void aRunawayQueryIsCanceledBeforeItCostsASlotOrAWrite() {
+        cause = DiskCause.TEMPORARY;
+        slots = List.of(new Slot("nightly", 150 * MIB, false, false));
+        assertThat(free(70 * MIB)).hasAtLeastOneElementOfType(Action.CancelTemporaryFiles.class);
+        assertThat(state.releasing()).isEmpty();
+        assertThat(state.refusesWrites()).isFalse();
+    }
+
+    @Test
+    void noSegmentIsSwitchedForAnArchiveThatTakesNone() {
+        unarchived = 160 * MIB;
+        free(40 * MIB);
+        assertThat(state.parameters()).containsEntry("archive_timeout", "0");
+        free(200 * MIB);
+        assertThat(state.parameters()).doesNotContainKey("archive_timeout");
     }
 
     @Test
