@@ -42,7 +42,7 @@ import java.util.TreeSet;
  * <ul>
  *   <li>only the holder of the decider key appends to the decision log, and overwrites no entry;
  *   <li>nobody is told to detach or to lead in an epoch that etcd has not reserved for it, and no epoch is reserved for two candidates;
- *   <li>agents decide nothing but failover and rejoin, and start no failover after a pause is stored;
+ *   <li>agents decide nothing but failover, rejoin and the switchover from a full disk, and replace no primary after a pause is stored;
  *   <li>the journal has each event of the agents once, in order, marked with who decided it, before the log is deleted;
  *   <li>each leader change that the journal begins also ends there, whoever went on deciding.
  * </ul>
@@ -125,15 +125,23 @@ final class DecisionsReachTheJournal implements Checker {
             unimported.add(new Decided(entry.decider(), event));
             if (event instanceof FailoverStarted started) {
                 reserve(atNanos, started.epoch(), started.to());
+            } else if (event instanceof SwitchoverStarted started) {
+                reserve(atNanos, started.epoch(), started.to());
             } else if (event instanceof RevocationStarted started) {
                 revocations.add(started.epoch());
             }
-            if (!isFailoverOrRejoin(event) || (paused && entry.during().isEmpty() && replacesTheLeader(event))) {
+            var isForAgents = isFailoverOrRejoin(event) || leavesAFullDisk(event);
+            if (!isForAgents || (paused && entry.during().isEmpty() && replacesTheLeader(event))) {
                 violated(
                         atNanos,
                         "%s decides %s%s".formatted(entry.decider(), event, paused ? " in a paused cluster" : ""));
             }
         }
+    }
+
+    private static boolean leavesAFullDisk(ClusterEvent event) {
+        return event instanceof SwitchoverStarted started
+                && started.reason().equals(Optional.of("the disk is almost full on " + started.from()));
     }
 
     private static boolean isFailoverOrRejoin(ClusterEvent event) {
@@ -149,6 +157,7 @@ final class DecisionsReachTheJournal implements Checker {
     /** An instance that holds the leader key is confirmed even in a pause. */
     private static boolean replacesTheLeader(ClusterEvent event) {
         return event instanceof RevocationStarted
+                || event instanceof SwitchoverStarted
                 || (event instanceof FailoverStarted started
                         && !started.from().equals(Optional.of(started.to()))
                         && !started.reason().contains("acquired the leader key"));
