@@ -63,6 +63,7 @@ record BackupRecovery(
             "synchronous_standby_names=",
             // Whoever cannot be given the password makes a server that nobody could log in to.
             "exit_on_error=on",
+            "default_transaction_read_only=off",
             "log_destination=stderr",
             // What it says may end up in the journal, and it is told a password.
             "log_statement=none",

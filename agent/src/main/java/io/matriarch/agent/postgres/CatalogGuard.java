@@ -26,6 +26,7 @@ final class CatalogGuard {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogGuard.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ROUND = Duration.ofSeconds(10);
+    private static final Duration AFTER_BLOCKED_LOGIN = Duration.ofMinutes(10);
     private static final int ROUNDS_PER_FULL_CHECK = 6;
     private static final String POOLER = "pooler ";
 
@@ -44,6 +45,7 @@ final class CatalogGuard {
     private final Map<String, List<String>> problems = new TreeMap<>();
     private String fingerprint = "";
     private Deadline roundDue;
+    private Deadline pooledDue;
     private int rounds;
     private volatile boolean lockedOut;
 
@@ -57,6 +59,7 @@ final class CatalogGuard {
         this.files = files;
         this.ticker = ticker;
         roundDue = Deadline.in(Duration.ZERO, ticker);
+        pooledDue = roundDue;
     }
 
     void suspend() {
@@ -70,7 +73,7 @@ final class CatalogGuard {
     /** What is wrong after this check. A server that does not answer changes nothing. */
     List<String> check(ServerSettings settings, boolean isPrimary, boolean mayRepair) {
         var repair = new CatalogRepair(settings);
-        var answer = sql.ask(TIMEOUT, connection -> Sql.values(connection, repair.fingerprintQuery()));
+        var answer = ask(sql, connection -> Sql.values(connection, repair.fingerprintQuery()));
         if (answer instanceof Sql.Answer.Rejected<?>(var state, var why) && LOCKED_OUT.contains(state)) {
             return lockOut(why);
         }
@@ -147,12 +150,17 @@ final class CatalogGuard {
         problems.keySet()
                 .removeIf(key -> key.startsWith(POOLER)
                         && askers.stream().noneMatch(asker -> key.equals(POOLER + asker.getKey())));
-        if (!askers.isEmpty()) {
+        if (!askers.isEmpty() && pooledDue.hasPassed()) {
             var asker = askers.get(Math.floorMod(rounds, askers.size()));
             try (var inside = new Sql(
                     () -> Sql.Target.catalogOf(
                             home, pass.settings(), asker.getKey().value()),
                     ticker)) {
+                if (inside.ask(TIMEOUT, _ -> true) instanceof Sql.Answer.TimedOut) {
+                    // No timeout ends a login that waits for a lock.
+                    pooledDue = Deadline.in(AFTER_BLOCKED_LOGIN, ticker);
+                    return;
+                }
                 run(
                                 inside,
                                 pass,
@@ -178,9 +186,23 @@ final class CatalogGuard {
         }
     }
 
+    /** A backend that waited for a user's lock would keep its connection slot after the timeout. */
+    private static <T> Sql.Answer<T> ask(Sql session, Sql.Question<T> question) {
+        return session.ask(TIMEOUT, connection -> {
+            Sql.values(connection, "SET lock_timeout = 200");
+            try {
+                return question.on(connection);
+            } finally {
+                if (!connection.isClosed()) {
+                    Sql.values(connection, "RESET lock_timeout");
+                }
+            }
+        });
+    }
+
     /** What remains wrong; empty if the server did not answer. */
     private Optional<List<String>> run(Sql session, Pass pass, Sql.Question<List<SqlStep>> plan) {
-        return session.<List<String>>ask(TIMEOUT, connection -> {
+        return CatalogGuard.<List<String>>ask(session, connection -> {
                     var steps = plan.on(connection);
                     if (steps.isEmpty() || (pass.mayRepair() && !pass.settings().equals(applied))) {
                         return List.of();
@@ -190,10 +212,10 @@ final class CatalogGuard {
                         return List.of("needed, but not run during pause --hands-off: " + shown);
                     }
                     LOG.warn("restoring what Matriarch needs: {}", shown);
-                    // Users' open transactions and event triggers must not hold up this session.
-                    Sql.values(connection, "SET lock_timeout = 200; SET session_replication_role = replica");
+                    // Users' event triggers must not hold up this session.
+                    Sql.values(connection, "SET session_replication_role = replica");
                     var failures = SqlStep.execute(connection, steps);
-                    Sql.values(connection, "RESET lock_timeout; RESET session_replication_role");
+                    Sql.values(connection, "RESET session_replication_role");
                     return failures.stream()
                             .map(failure -> "cannot repair " + failure.sentence())
                             .toList();

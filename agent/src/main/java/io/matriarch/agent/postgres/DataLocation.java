@@ -106,7 +106,9 @@ public record DataLocation(Home home, Optional<String> problem) {
             return true;
         }
         try (var entries = Files.list(directory)) {
-            return entries.allMatch(entry -> entry.endsWith("lost+found") || entry.endsWith(LINK + ".instance"));
+            return entries.allMatch(entry -> entry.endsWith("lost+found")
+                    || entry.endsWith(LINK + ".instance")
+                    || entry.toString().matches(".*\\.reserve(\\.new)?"));
         }
     }
 }

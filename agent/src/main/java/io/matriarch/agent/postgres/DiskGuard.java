@@ -66,6 +66,9 @@ final class DiskGuard implements AutoCloseable {
     private Deadline nextWarning;
     private Deadline allReconnecting;
     private boolean mustReload;
+    /** Whether the server has not answered since it was started or promoted on a filling disk. */
+    private boolean restarted;
+
     private Role lastRole = Role.STOPPED;
     /** Until when the consumer of each slot may just be reconnecting. */
     private final Map<String, Deadline> reconnecting = new HashMap<>();
@@ -163,9 +166,7 @@ final class DiskGuard implements AutoCloseable {
                     .read(volume));
         }
         var role = role();
-        if (role != lastRole && !state.episodes().isEmpty()) {
-            allReconnecting = waiting.deadline(RECONNECT);
-        }
+        restarted = (restarted || role != lastRole) && !state.episodes().isEmpty();
         lastRole = role;
         var asks = role != Role.STOPPED && measured.stream().anyMatch(DiskPolicy.Volume::dependsOnWal);
         return new DiskPolicy.Input(
@@ -176,6 +177,10 @@ final class DiskGuard implements AutoCloseable {
     }
 
     private WalRetention withReconnecting(WalRetention wal) {
+        if (restarted) {
+            restarted = false;
+            allReconnecting = waiting.deadline(RECONNECT);
+        }
         reconnecting.values().removeIf(Deadline::hasPassed);
         wal.slots().stream()
                 .filter(WalRetention.Slot::active)
@@ -187,7 +192,13 @@ final class DiskGuard implements AutoCloseable {
                         reconnecting.containsKey(slot.name()) || !allReconnecting.hasPassed(),
                         slot.synchronous()))
                 .toList();
-        return new WalRetention(wal.bytes(), wal.segmentBytes(), wal.keepBytes(), wal.unarchivedBytes(), slots);
+        return new WalRetention(
+                wal.bytes(),
+                wal.segmentBytes(),
+                wal.keepBytes(),
+                wal.unarchivedBytes(),
+                slots,
+                wal.keepsSlots() || (state.refusesWrites() && !allReconnecting.hasPassed()));
     }
 
     private Role role() {

@@ -8,13 +8,12 @@ import java.util.ArrayList;
 /** What {@link DiskGuard} asks of PostgreSQL. */
 final class DiskQueries {
 
-    /** If ALTER SYSTEM has set the limit of slots, the agent cannot lower it, and their WAL counts as kept. */
+    /** If ALTER SYSTEM has set the limit of slots, the agent cannot lower it. */
     private static final String WAL = """
             SELECT e.lsn - '0/0' - (('x' || left(o.name, 8))::bit(32)::bigint << 32)
                        - ('x' || right(o.name, 8))::bit(32)::bigint * e.segment AS bytes,
-                   e.segment, greatest(pg_size_bytes(current_setting('wal_keep_size')),
-                       (SELECT e.lsn - min(restart_lsn) FROM pg_replication_slots, pg_settings
-                        WHERE name = 'max_slot_wal_keep_size' AND sourcefile LIKE '%.auto.conf')) AS keep,
+                   e.segment, (SELECT sourcefile LIKE '%.auto.conf' FROM pg_settings WHERE name = 'max_slot_wal_keep_size') AS altered,
+                   pg_size_bytes(current_setting('wal_keep_size')) AS keep,
                    e.segment * (SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name ~ '^.{24}[.]ready$') AS unarchived,
                    s.slot_name, e.lsn - s.restart_lsn AS retained, s.active,
                    translate(lower(current_setting('synchronous_standby_names')), '-', '_') ~ ('"' || s.slot_name || '[@"]') AS synchronous
@@ -62,7 +61,8 @@ final class DiskQueries {
                     rows.getLong("segment"),
                     rows.getLong("keep"),
                     rows.getLong("unarchived"),
-                    slots);
+                    slots,
+                    rows.getBoolean("altered"));
         }
     }
 }

@@ -215,7 +215,8 @@ public final class DiskPolicy {
             parameters.put(ARCHIVE_TIMEOUT, "0");
         }
         var worthwhile = Math.max(margin / 4, 2 * wal.segmentBytes());
-        var needed = wal.neededWith(wal.slots().stream().filter(slot -> !mayRelease(slot, volume, episode)));
+        var needed = wal.neededWith(
+                wal.slots().stream().filter(slot -> wal.keepsSlots() || !mayRelease(slot, volume, episode)));
         // The oldest alone may free enough.
         var oldest = wal.neededWith(wal.slots().stream());
         if (oldest >= needed + worthwhile) {

@@ -8,8 +8,10 @@ import java.util.stream.Stream;
  * Why a server still has its WAL. Amounts count back from the end of that WAL.
  *
  * @param keepBytes {@code wal_keep_size}
+ * @param keepsSlots whether no slot can be released now
  */
-public record WalRetention(long bytes, long segmentBytes, long keepBytes, long unarchivedBytes, List<Slot> slots) {
+public record WalRetention(
+        long bytes, long segmentBytes, long keepBytes, long unarchivedBytes, List<Slot> slots, boolean keepsSlots) {
 
     /** @param synchronous whether its standby is in {@code synchronous_standby_names} */
     public record Slot(String name, long bytes, boolean active, boolean synchronous) {}

@@ -1,6 +1,7 @@
 package io.matriarch.recovery.internal;
 
 import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.text.Amounts;
 import java.util.Optional;
 
@@ -17,9 +18,11 @@ public final class ScratchSpace {
 
     private ScratchSpace() {}
 
-    /** What a drill or a branch leaves free: a tenth of the disk, within limits. */
+    /** What a drill or a branch leaves free: a tenth of the disk, within limits. It is stopped at half of that, before the disk costs the server a slot. */
     public static long reserve(Supplies.Disk disk) {
-        return Math.clamp(disk.totalBytes() / 10, SPARE_BYTES, MOST_RESERVE_BYTES);
+        return Math.max(
+                Math.clamp(disk.totalBytes() / 10, SPARE_BYTES, MOST_RESERVE_BYTES),
+                2 * new DiskLimits(disk.totalBytes()).cleanUp());
     }
 
     /** Why a copy does not fit. */

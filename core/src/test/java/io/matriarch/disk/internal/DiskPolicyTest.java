@@ -34,7 +34,7 @@ class DiskPolicyTest {
 
     private List<Action> free(long bytes) {
         var volume = new DiskPolicy.Volume("data", bytes, limits, true, reserve, Optional.empty(), Optional.of(cause));
-        var wal = new WalRetention(200 * MIB, 16 * MIB, 16 * MIB, unarchived, slots);
+        var wal = new WalRetention(200 * MIB, 16 * MIB, 16 * MIB, unarchived, slots, false);
         var plan =
                 DiskPolicy.decide(state, new DiskPolicy.Input(List.of(volume), role, mayRefuse, Optional.of(wal)), now);
         state = plan.state();
