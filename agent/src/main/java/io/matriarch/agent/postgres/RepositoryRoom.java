@@ -22,7 +22,7 @@ final class RepositoryRoom {
     /** Whoever has less than both of these keeps it for PostgreSQL. */
     private static final double LITTLE = 0.05;
 
-    private static final long LITTLE_BYTES = 5L << 30;
+    private static final long LITTLE_BYTES = 8L << 30;
 
     private final Home home;
     private final Function<Path, Optional<Disk>> disks;
