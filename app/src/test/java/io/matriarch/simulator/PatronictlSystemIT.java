@@ -99,7 +99,13 @@ final class PatronictlSystemIT {
         var name = standby.toString();
         var mark = ops.mark();
         var started = OperatedLab.startTime(standby);
-        assertThat(patronictl("restart", name, "--force", "--pending")).contains("503", "conditions are not satisfied");
+        var pending = patronictl("restart", name, "--force", "--pending");
+        if (patronictl("version").contains("patronictl version 3.")) {
+            assertThat(pending).contains("503", "conditions are not satisfied");
+        } else {
+            // It sends no request to a member without a pending restart.
+            assertThat(pending).doesNotContain("Success", "Failed");
+        }
         assertThat(patronictl("restart", name, "--force", "--timeout", "5"))
                 .contains("400", "timeout is not supported");
 

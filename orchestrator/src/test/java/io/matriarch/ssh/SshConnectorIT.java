@@ -728,7 +728,7 @@ class SshConnectorIT {
 
         @Override
         public Optional<Secret> get(ClusterName cluster, String name) {
-            return Optional.of(getOrCreate(cluster, name));
+            return name.startsWith("etcd/") ? Optional.empty() : Optional.of(getOrCreate(cluster, name));
         }
 
         @Override

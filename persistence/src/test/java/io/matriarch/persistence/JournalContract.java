@@ -122,7 +122,7 @@ abstract class JournalContract {
             assertThat(log.read(CLUSTER, 3, 2)).containsExactly(new Entry(3, STORY.get(2)), new Entry(4, STORY.get(3)));
             assertThat(log.at(CLUSTER, 7).state()).isEqualTo(fold(7));
             assertThat(log.at(CLUSTER, 1_000).sequence()).isEqualTo(STORY.size());
-            assertThat(log.at(CLUSTER, STORY.get(11).at()).sequence()).isEqualTo(12);
+            assertThat(log.at(CLUSTER, STORY.get(12).at()).sequence()).isEqualTo(13);
             assertThat(log.at(CLUSTER, SampleEvents.START.minusNanos(1)).sequence())
                     .isZero();
             assertThat(Verification.of(journal.state(actor), log)).isEqualTo(new Verification.Holds(STORY.size()));

@@ -224,7 +224,8 @@ final class ServiceProbe {
         try {
             var console = new PoolerConsole(socket, waiting);
             if (poolerShowsState
-                    && console.ask("SHOW STATE").contains(new TreeMap<>(Map.of("key", "paused", "value", "yes")))) {
+                    && console.ask("SHOW STATE").stream()
+                            .anyMatch(row -> "paused".equals(row.get("key")) && "yes".equals(row.get("value")))) {
                 return Optional.of("PgBouncer is paused");
             }
             return console.ask("SHOW DATABASES").stream()

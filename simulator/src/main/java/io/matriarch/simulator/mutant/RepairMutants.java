@@ -161,7 +161,7 @@ final class RepairMutants {
                         "a new primary is switched over again immediately because its disk is also filling up",
                         kept("disks-run-full-one-after-the-other"),
                         Invariant.NO_FLAPPING,
-                        callYields("cluster.Relief#events", "java.time.Instant#isBefore", FALSE)),
+                        callYields("cluster.Relief#isDue", "java.time.Instant#isBefore", FALSE)),
                 stability(
                         "handed-over-to-nobody-better",
                         "a primary that is low on disk space is switched over to a standby with no more free space",
