@@ -77,10 +77,17 @@ class TlsIT {
                     () -> assertThat(loaded(second))
                             .contains(new TlsReport(Offer.ISSUED, true, false, renewed.trust(), "issuer")));
 
+            second.server().handsOff(true);
             second.execute("ALTER SYSTEM SET ssl = off", "SELECT pg_reload_conf()");
             asserting(
                     Herd.LIMIT,
                     () -> assertThat(loaded(second).map(TlsReport::offer)).contains(Offer.NONE));
+
+            // Members need TLS, so an agent that may act undoes it.
+            second.server().handsOff(false);
+            asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(loaded(second).map(TlsReport::offer)).contains(Offer.ISSUED));
         }
     }
 
