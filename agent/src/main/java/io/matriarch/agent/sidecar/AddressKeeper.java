@@ -203,6 +203,9 @@ public final class AddressKeeper implements AutoCloseable {
                 place = Optional.of(address);
                 complain(Optional.empty());
                 if (ticker.nanos() - stay.get().latestNanos() > AddressClaim.MARGIN.toNanos()) {
+                    LOG.warn(
+                            "removing virtual IP {}: the ip command was so slow that the address could outlast its lease",
+                            address.spec().address());
                     drop(address);
                 }
             }
