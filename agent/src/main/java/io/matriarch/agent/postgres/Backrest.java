@@ -29,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,11 +86,12 @@ public final class Backrest implements Backups {
     public ArchiveReport look(ServerSettings settings, boolean leads) {
         var backups = settings.cluster().around().backups().orElse(BackupSpec.LOCAL);
         var lack = lack(settings, 0);
-        hold(lack.isPresent());
+        IntPredicate hasRoom = number -> room.takesWal(backups, number);
+        hold(lack.isPresent()
+                && !IntStream.rangeClosed(1, backups.repositories()).allMatch(hasRoom));
         try {
             var declared = repositories.declared(settings.instance().cluster());
             expiry.resume(leads ? declared : List.of());
-            IntPredicate hasRoom = number -> room.lack(backups, number, 0).isEmpty();
             var found = leads
                     ? watch.asPrimary(settings, backups, declared, hasRoom)
                     : watch.asStandby(settings, backups, declared, hasRoom);

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.Supplies.Disk;
 import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.text.Amounts;
 import java.io.IOException;
@@ -42,8 +43,33 @@ final class RepositoryRoom {
 
     /** The same for repository 1 or 2 alone. */
     Optional<String> lack(BackupSpec backups, int number, long bytes) {
+        return sharedDisks(backups, number)
+                .filter(disk -> isLittle(disk.freeBytes() - bytes, disk))
+                .findFirst()
+                .map(disk ->
+                        "not enough disk space for %s on the data volume: %s of %s free; free space or move the repository (pgbackrest_repo)"
+                                .formatted(
+                                        bytes == 0
+                                                ? (stopsArchiving(disk) ? "backups and archived WAL" : "backups")
+                                                : "a backup of " + Amounts.bytes(bytes),
+                                        Amounts.bytes(disk.freeBytes()),
+                                        Amounts.bytes(disk.totalBytes())));
+    }
+
+    /** Whether WAL may be archived to repository 1 or 2. */
+    boolean takesWal(BackupSpec backups, int number) {
+        return sharedDisks(backups, number).noneMatch(RepositoryRoom::stopsArchiving);
+    }
+
+    /** After the release of slots, which may make a gap in the archive needless, and before a switchover. */
+    private static boolean stopsArchiving(Disk disk) {
+        var limits = new DiskLimits(disk.totalBytes());
+        return isLittle(disk.freeBytes(), disk) && disk.freeBytes() < (limits.releaseSlots() + limits.switchOver()) / 2;
+    }
+
+    private Stream<Disk> sharedDisks(BackupSpec backups, int number) {
         if (backups.isRemote(number)) {
-            return Optional.empty();
+            return Stream.empty();
         }
         var repository = nearest(
                 Optional.ofNullable(BackrestOptions.repository(backups, number).get("path"))
@@ -51,15 +77,7 @@ final class RepositoryRoom {
                         .orElse(home.directory()));
         return Stream.of(home.data(), home.data().resolve("pg_wal"))
                 .filter(written -> isOnOneDisk(written, repository))
-                .flatMap(written -> disks.apply(written).stream())
-                .filter(disk -> isLittle(disk.freeBytes() - bytes, disk))
-                .findFirst()
-                .map(disk ->
-                        "not enough disk space for %s on the data volume: %s of %s free; free space or move the repository (pgbackrest_repo)"
-                                .formatted(
-                                        bytes == 0 ? "backups and archived WAL" : "a backup of " + Amounts.bytes(bytes),
-                                        Amounts.bytes(disk.freeBytes()),
-                                        Amounts.bytes(disk.totalBytes())));
+                .flatMap(written -> disks.apply(written).stream());
     }
 
     private static boolean isLittle(long freeBytes, Disk disk) {

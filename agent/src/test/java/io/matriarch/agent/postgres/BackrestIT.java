@@ -207,6 +207,14 @@ class BackrestIT {
                     _ -> Optional.of(new Disk(free.get(), 1000L << 30)));
             assertThat(backups.look(leader.settings(), true).trouble()).isEmpty();
 
+            // Slots are released from here on.
+            free.set((6L << 30) - 1);
+            var trouble = backups.look(leader.settings(), true).trouble();
+            var kept = switchWal(leader);
+            awaitArchived(leader, kept);
+            assertThat(leader.home().directory()).isDirectoryRecursivelyContaining("glob:**/archive/**/" + kept + "-*");
+            assertThat(trouble.orElseThrow()).contains("not enough disk space for backups on");
+
             free.set((5L << 30) + 1);
             assertThat(backups.take(leader.settings(), BackupType.FULL, _ -> {}))
                     .asString()
