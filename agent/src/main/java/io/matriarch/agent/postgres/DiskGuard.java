@@ -172,7 +172,7 @@ final class DiskGuard implements AutoCloseable {
         return new DiskPolicy.Input(
                 measured,
                 role,
-                settings.get().cluster().value(NamedSetting.DISK_FULL_READ_ONLY).orElse(false),
+                mayRefuse(),
                 asks ? sql.ask(QUERY, DiskQueries::wal).toOptional().map(this::withReconnecting) : Optional.empty());
     }
 
@@ -198,7 +198,11 @@ final class DiskGuard implements AutoCloseable {
                 wal.keepBytes(),
                 wal.unarchivedBytes(),
                 slots,
-                wal.keepsSlots() || (state.refusesWrites() && !allReconnecting.hasPassed()));
+                wal.keepsSlots() || (mayRefuse() && !allReconnecting.hasPassed()));
+    }
+
+    private boolean mayRefuse() {
+        return settings.get().cluster().value(NamedSetting.DISK_FULL_READ_ONLY).orElse(false);
     }
 
     private Role role() {

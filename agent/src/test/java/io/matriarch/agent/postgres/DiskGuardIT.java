@@ -3,6 +3,8 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.disk.internal.DiskState;
+import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
@@ -13,8 +15,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,6 +139,26 @@ class DiskGuardIT {
         agent.releaseDisks();
         Eventually.asserting(Herd.LIMIT, () -> member.execute(INSERT));
         assertThat(root.resolve("data/pg-herd-1.reserve")).doesNotExist();
+    }
+
+    @Test
+    void consumersGetTimeToReconnectToAServerThatReturnsFull() throws Exception {
+        member.execute("SELECT pg_create_physical_replication_slot('returning', true)");
+        switchWal(5);
+        agent.close();
+        leave("wal", 30);
+        var longFull = new DiskState.Episode(true, Optional.of(Instant.EPOCH), Optional.empty());
+        var whileStopped = new DiskState(Map.of("WAL", longFull), false, List.of(), Map.of(), List.of());
+        Files.writeString(member.home().directory().resolve("disk.json"), ProtocolJson.write(whileStopped));
+        member.execute("ALTER SYSTEM SET wal_keep_size = 0", "SELECT pg_reload_conf()");
+
+        agent = member.afterAgentRestart();
+        agent.guardDisks();
+
+        await(Stage.WRITES_REFUSED);
+        assertThat(agent.observe(Herd.LOOK).supplies().space().orElseThrow().steps())
+                .extracting(DiskStep::stage)
+                .containsExactly(Stage.WRITES_REFUSED);
     }
 
     /** Why the guard does more than set two parameters. */

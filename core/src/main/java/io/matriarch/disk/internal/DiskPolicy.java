@@ -239,14 +239,12 @@ public final class DiskPolicy {
     }
 
     private boolean mayRelease(Slot slot, Volume volume, Episode episode) {
-        if (isFilledByQueries(volume)) {
-            return false;
-        }
+        var goesLast = slot.synchronous() || isFilledByQueries(volume);
         // A standby's copy of a slot is inactive also while the original is in use.
-        if (!slot.active() && !slot.synchronous() && input.role() == Role.PRIMARY) {
+        if (!slot.active() && !goesLast && input.role() == Role.PRIMARY) {
             return needsSlots(volume, episode);
         }
-        var rank = slot.synchronous() ? 2 : 1;
+        var rank = goesLast ? 2 : 1;
         return input.mayRefuse()
                 ? episode.fullSince()
                         .filter(since -> hasLasted(since, CATCH_UP.multipliedBy(rank)))
@@ -254,7 +252,7 @@ public final class DiskPolicy {
                 : volume.freeBytes() < volume.limits().refuseWrites() / rank;
     }
 
-    /** That space comes back when they end. */
+    /** That space comes back when they end, but a cursor may keep it for any time. */
     private static boolean isFilledByQueries(Volume volume) {
         return volume.cause().equals(Optional.of(DiskCause.TEMPORARY));
     }

@@ -80,6 +80,30 @@ class DiskPolicyTest {
     }
 
     @Test
+    void temporaryFilesThatStayProtectASlotForAMinute() {
+        cause = DiskCause.TEMPORARY;
+        slots = List.of(new Slot("nightly", 150 * MIB, false, false));
+        free(40 * MIB);
+        now = now.plusSeconds(59);
+        free(40 * MIB);
+        assertThat(state.releasing()).isEmpty();
+        now = now.plusSeconds(1);
+        free(40 * MIB);
+        assertThat(state.releasing()).containsExactly("nightly");
+    }
+
+    @Test
+    void whileWritesGoOnTemporaryFilesProtectASlotDownToHalfAMargin() {
+        mayRefuse = false;
+        cause = DiskCause.TEMPORARY;
+        slots = List.of(new Slot("nightly", 150 * MIB, false, false));
+        free(25 * MIB);
+        assertThat(state.releasing()).isEmpty();
+        free(24 * MIB);
+        assertThat(state.releasing()).containsExactly("nightly");
+    }
+
+    @Test
     void noSegmentIsSwitchedForAnArchiveThatTakesNone() {
         unarchived = 160 * MIB;
         free(40 * MIB);
