@@ -34,6 +34,11 @@ final class CatalogGuard {
             SELECT 'the database template1 is missing; pg_rewind, pg_upgrade and CREATE DATABASE need it'
             WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'template1')""";
 
+    /** Database 0 stands for shared catalogs. A lock that is only requested blocks a login too. */
+    private static final String WITH_LOCKED_CATALOG = """
+            SELECT DISTINCT d.datname FROM pg_locks l JOIN pg_database d ON l.database IN (0, d.oid)
+            WHERE l.locktype = 'relation' AND l.relation < 16384 AND l.mode = 'AccessExclusiveLock'""";
+
     /** Not authorized, insufficient privilege, no such database, database closed. */
     private static final List<String> LOCKED_OUT = List.of("28000", "28P01", "42501", "3D000", "55000");
 
@@ -152,6 +157,9 @@ final class CatalogGuard {
                         && askers.stream().noneMatch(asker -> key.equals(POOLER + asker.getKey())));
         if (!askers.isEmpty() && pooledDue.hasPassed()) {
             var asker = askers.get(Math.floorMod(rounds, askers.size()));
+            if (mayBlockLogin(asker.getKey().value())) {
+                return;
+            }
             try (var inside = new Sql(
                     () -> Sql.Target.catalogOf(
                             home, pass.settings(), asker.getKey().value()),
@@ -169,6 +177,15 @@ final class CatalogGuard {
                         .ifPresent(remaining -> problems.put(POOLER + asker.getKey(), remaining));
             }
         }
+    }
+
+    private boolean mayBlockLogin(String database) {
+        return ask(
+                        sql,
+                        connection ->
+                                Sql.values(connection, WITH_LOCKED_CATALOG).contains(database))
+                .toOptional()
+                .orElse(true);
     }
 
     /** The refusal, unless it is for load or a shutdown, or of the authentication, which differs from that of other hosts. */

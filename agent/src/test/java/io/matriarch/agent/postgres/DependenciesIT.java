@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.Periphery;
@@ -129,6 +130,26 @@ class DependenciesIT {
             restartPrimary(one);
             assertDone(server.converge());
             assertThat(server.checkCatalog()).isEmpty();
+        }
+    }
+
+    @Test
+    void noLoginIsLeftWaitingForALockedCatalogOfAPooledDatabase() throws SQLException {
+        var monitor = MetricsSpec.ROLE.name();
+        var pooled = PooledDatabase.of(new DatabaseName("template1")).askedBy(Optional.of(monitor));
+        var declared = ClusterSettings.defaults()
+                .withPeriphery(Periphery.NONE
+                        .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.SESSION, List.of(pooled), List.of())))
+                        .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty())));
+        try (var herd = Herd.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
+            herd.bootstrap(1);
+            var one = herd.member(1);
+            try (var holder = one.connect("template1", "postgres", Herd.SUPERUSER_PASSWORD.value())) {
+                Sql.values(holder, "BEGIN; LOCK pg_class");
+                assertThat(one.server().checkCatalog()).isEmpty();
+                assertThat(one.query("SELECT count(*) FROM pg_locks WHERE NOT granted"))
+                        .isEqualTo("0");
+            }
         }
     }
 
