@@ -2,6 +2,7 @@ package io.matriarch.http;
 
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.dcs.internal.EtcdChanges.Cancel;
 import io.matriarch.dcs.internal.EtcdChanges.Move;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.InventoryError;
@@ -30,6 +31,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
     }
 
     void forEachStep(BiConsumer<ClusterName, String> step) {
+        only(Cancel.class).forEach(cancel -> step.accept(cancel.cluster(), "cancel the move to another etcd"));
         only(EtcdChanges.Change.class)
                 .forEach(change -> step.accept(
                         change.cluster(),
@@ -48,11 +50,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
             ClusterName cluster, Journal blocking, Supplier<CompletionStage<CommandAnswer>> command) {
         var move = only(Move.class).filter(one -> one.cluster().equals(cluster)).findFirst();
         if (move.isEmpty()) {
-            return only(EtcdChanges.Change.class)
-                    .filter(change -> change.cluster().equals(cluster))
-                    .findFirst()
-                    .map(change -> blocking.async(() -> accept(cluster, change.to(), command)))
-                    .orElseGet(command);
+            return withoutMove(cluster, blocking, command);
         }
         return blocking.async(() -> {
             var obstacle = etcd.orElseThrow().invite(move.get());
@@ -67,6 +65,27 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                                 .formatted(cluster));
             }
             return answer;
+        });
+    }
+
+    private CompletionStage<CommandAnswer> withoutMove(
+            ClusterName cluster, Journal blocking, Supplier<CompletionStage<CommandAnswer>> command) {
+        var cancel =
+                only(Cancel.class).filter(one -> one.cluster().equals(cluster)).findFirst();
+        var staying = only(EtcdChanges.Change.class)
+                .filter(change -> change.cluster().equals(cluster))
+                .findFirst()
+                .map(EtcdChanges.Change::to)
+                .or(() -> cancel.map(Cancel::inUse));
+        if (staying.isEmpty()) {
+            return command.get();
+        }
+        return blocking.async(() -> {
+            var obstacle = cancel.flatMap(one -> etcd.orElseThrow().cancel(one.keyspace(), staying.get()));
+            if (obstacle.isPresent()) {
+                return new CommandAnswer.Refused(new Refusal.NotReady(cluster, obstacle.get()));
+            }
+            return accept(cluster, staying.get(), command);
         });
     }
 

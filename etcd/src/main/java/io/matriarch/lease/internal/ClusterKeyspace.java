@@ -22,6 +22,11 @@ public record ClusterKeyspace(LeaderKeys keys, Optional<String> addressKey) {
                                 .leader()));
     }
 
+    /** Holds the ID of the only move that may seal this etcd. */
+    String move() {
+        return keys.prefix() + "move";
+    }
+
     /** The first key after the prefix. */
     String end() {
         return keys.prefix().replaceFirst("/$", "0");

@@ -77,6 +77,18 @@ public final class EtcdTransition implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Once this returns, no move that has begun can seal the etcd in use. */
+    public void cancel() {
+        var answers = ask(from, MemberKeys::read);
+        var seen = answers.readings().stream()
+                .findFirst()
+                .orElseThrow(() -> new EtcdFailure(String.join("; ", answers.failures())));
+        if (!(seen.residence() instanceof Active)) {
+            throw new EtcdFailure("the etcd at %s no longer has the cluster".formatted(inUse));
+        }
+        seen.member().cancel(seen);
+    }
+
     /** Whether the declared etcd has the cluster. */
     public boolean hasArrived() {
         return ask(to, MemberKeys::read).readings().stream().anyMatch(reading -> reading.residence() instanceof Active);
@@ -105,12 +117,13 @@ public final class EtcdTransition implements AutoCloseable {
     }
 
     /** For two different etcds. */
-    private static Verdict between(Residence source, Residence destination) {
+    private static Verdict between(Reading here, Residence destination) {
+        var source = here.residence();
         if (destination instanceof Active) {
             return source instanceof Active ? Verdict.OCCUPIED : Verdict.USABLE;
         }
         if (source instanceof Active) {
-            return destination instanceof Invited ? Verdict.INVITED : Verdict.VACANT;
+            return here.permitted().filter(destination::equals).isPresent() ? Verdict.INVITED : Verdict.VACANT;
         }
         return source instanceof Sealed seal && destination.equals(new Invited(seal.move()))
                 ? Verdict.SEALED
@@ -147,7 +160,7 @@ public final class EtcdTransition implements AutoCloseable {
             if (!sourceAnswers()) {
                 return there().residence() instanceof Active ? Verdict.PRESUMED : Verdict.MISSING;
             }
-            return between(here().residence(), there().residence());
+            return between(here(), there().residence());
         }
 
         public Verdict verdict() {
@@ -206,7 +219,10 @@ public final class EtcdTransition implements AutoCloseable {
 
         /** The first step of a move, after {@link Verdict#VACANT}. */
         public void invite(OperationId move) {
-            there().member().invite(there(), new Invited(move.value()));
+            var invitation = new Invited(move.value());
+            // In this order, nobody can seal for an invitation that is being replaced.
+            here().member().permit(here(), invitation);
+            there().member().invite(there(), invitation);
         }
 
         boolean isLedBy(InstanceId instance) {

@@ -42,9 +42,15 @@ final class MemberKeys implements AutoCloseable {
      * @param revision of the epoch key
      * @param primary the instance that holds the leader key
      * @param system PostgreSQL's system identifier
+     * @param permitted the invitation for which this etcd may be sealed
      */
     record Reading(
-            MemberKeys member, Residence residence, long revision, Optional<String> primary, Optional<String> system) {}
+            MemberKeys member,
+            Residence residence,
+            long revision,
+            Optional<String> primary,
+            Optional<String> system,
+            Optional<Residence.Invited> permitted) {}
 
     private final String url;
     private final MemberSession session;
@@ -76,7 +82,8 @@ final class MemberKeys implements AutoCloseable {
     private Reading read(TxnRequest.Builder request) {
         var answer = transact(request.addSuccess(get(keys.epoch()))
                 .addSuccess(get(keys.leader()))
-                .addSuccess(get(keys.prefix() + "initialize")));
+                .addSuccess(get(keys.prefix() + "initialize"))
+                .addSuccess(get(keyspace.move())));
         var epoch = found(answer, 0);
         var text = epoch.map(key -> key.getValue().toStringUtf8());
         return new Reading(
@@ -84,7 +91,8 @@ final class MemberKeys implements AutoCloseable {
                 text.map(Residence::parse).orElseGet(Residence.Absent::new),
                 epoch.map(KeyValue::getModRevision).orElse(0L),
                 found(answer, 1).flatMap(_ -> text).flatMap(EpochRecord::parse).map(EpochRecord::takenBy),
-                found(answer, 2).map(key -> key.getValue().toStringUtf8()));
+                found(answer, 2).map(key -> key.getValue().toStringUtf8()),
+                found(answer, 3).map(key -> new Residence.Invited(key.getValue().toStringUtf8())));
     }
 
     /** Whether {@code other} knows a lease that is granted here. Cluster IDs cannot tell: they are equal wherever the initial peer URLs were. */
@@ -99,6 +107,14 @@ final class MemberKeys implements AutoCloseable {
         return other.lease(stub -> stub.leaseRevoke(
                         LeaseRevokeRequest.newBuilder().setID(lease.getID()).build()))
                 .isPresent();
+    }
+
+    void permit(Reading active, Residence.Invited invitation) {
+        require(transact(ifUnchanged(active).addSuccess(put(keyspace.move(), invitation.move()))));
+    }
+
+    void cancel(Reading active) {
+        require(transact(ifUnchanged(active).addSuccess(delete(keyspace.move(), ""))));
     }
 
     /** Also deletes what the cluster has left here when it moved away. */
@@ -118,7 +134,14 @@ final class MemberKeys implements AutoCloseable {
             throw new EtcdFailure("%s has %d keys of %d bytes, and at most %d keys of %d bytes can move"
                     .formatted(keys.prefix(), all.size(), bytes, MOST_KEYS, MOST_BYTES));
         }
-        require(transact(ifUnchanged(seen).addSuccess(put(keys.epoch(), seal.text()))));
+        var permitted = Compare.newBuilder()
+                .setKey(bytes(keyspace.move()))
+                .setTarget(Compare.CompareTarget.VALUE)
+                .setValue(bytes(seal.move()));
+        require(transact(ifUnchanged(seen)
+                .addCompare(permitted)
+                .addSuccess(delete(keyspace.move(), ""))
+                .addSuccess(put(keys.epoch(), seal.text()))));
     }
 
     /**
@@ -204,7 +227,7 @@ final class MemberKeys implements AutoCloseable {
 
     private void require(TxnResponse answer) {
         if (!answer.getSucceeded()) {
-            throw new EtcdFailure("%s: %s was modified concurrently".formatted(url, keys.epoch()));
+            throw new EtcdFailure("%s: a key under %s was modified concurrently".formatted(url, keys.prefix()));
         }
     }
 

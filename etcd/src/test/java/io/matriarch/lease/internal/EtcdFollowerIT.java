@@ -1,6 +1,7 @@
 package io.matriarch.lease.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -88,6 +89,7 @@ final class EtcdFollowerIT {
         survey(OLD, NEW).seal();
         try (var cancelled = new EtcdTransition(OLD, OLD, keyspace, TICKER)) {
             assertThat(cancelled.sealedFor()).contains(NEW.toString());
+            assertThatThrownBy(cancelled::cancel).hasMessageContaining("no longer has the cluster");
         }
         var late = survey(OLD, NEW);
         assertThat(primary.lease.renew(held, LIMIT)).isInstanceOf(Renewal.Unknown.class);
@@ -103,6 +105,24 @@ final class EtcdFollowerIT {
         assertThat(SECOND.ctl("get", keyspace.keys().epoch())).contains("6 " + cluster.instance(2));
         primary.follow(NEW);
         assertThat(primary.lease.renew(held, LIMIT)).isInstanceOf(Renewal.Lost.class);
+    }
+
+    @Test
+    void anAgentThatMissedTheCancelCannotSealAndANewMoveWorks() {
+        survey(OLD, NEW).invite(new RandomIds().next());
+        var late = survey(OLD, NEW);
+        try (var staying = new EtcdTransition(OLD, OLD, keyspace, TICKER)) {
+            staying.cancel();
+        }
+
+        assertThatThrownBy(late::move).isInstanceOf(EtcdFailure.class);
+        assertThat(survey(OLD, NEW).verdict()).isEqualTo(Verdict.VACANT);
+        survey(OLD, NEW).invite(new RandomIds().next());
+        assertThatThrownBy(late::move).isInstanceOf(EtcdFailure.class);
+        assertThat(primary.lease.renew(held, LIMIT)).isInstanceOf(Renewal.Renewed.class);
+
+        primary.follow(NEW);
+        assertThat(SECOND.ctl("get", keyspace.move())).isBlank();
     }
 
     @Test

@@ -46,6 +46,9 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
     public record Move(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection from, EtcdConnection to)
             implements Finding {}
 
+    /** The inventory no longer declares the destination of a move that has begun. */
+    public record Cancel(ClusterName cluster, ClusterKeyspace keyspace, EtcdConnection inUse) implements Finding {}
+
     /** Changes no key. Asks etcd only for clusters that declare something else than they use. */
     public List<Finding> check(Inventory inventory, Collection<ClusterState> current, boolean mayMove) {
         var findings = new ArrayList<Finding>();
@@ -121,14 +124,13 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
 
     private List<Finding> checkCancel(Move staying) {
         try (var transition = open(staying)) {
-            return transition
+            return List.of(transition
                     .sealedFor()
                     .<Finding>map(url -> new Refused(
                             staying.cluster(),
                             "the move to the etcd at %s can no longer be cancelled; finish it with matriarch apply --move-etcd, or see docs/etcd.md if that etcd is lost"
                                     .formatted(url)))
-                    .stream()
-                    .toList();
+                    .orElseGet(() -> new Cancel(staying.cluster(), staying.keyspace(), staying.from())));
         }
     }
 
@@ -176,6 +178,16 @@ public record EtcdChanges(ServerEtcd server, EtcdSettings settings, IdGenerator 
             };
         } catch (EtcdFailure failure) {
             return Optional.of("cannot begin the move to another etcd: " + failure.getMessage());
+        }
+    }
+
+    /** Must precede the command, which the primary's agent may never hear of. Returns why it has failed. */
+    public Optional<String> cancel(ClusterKeyspace keyspace, EtcdConnection staying) {
+        try (var transition = new EtcdTransition(staying, staying, keyspace, ticker)) {
+            transition.cancel();
+            return Optional.empty();
+        } catch (EtcdFailure failure) {
+            return Optional.of("cannot cancel the move to another etcd: " + failure.getMessage());
         }
     }
 
