@@ -235,6 +235,7 @@ public record AgentReport(
                 "goes on without etcd: the others confirm that nobody else leads"),
         /** An asynchronous primary nears {@code pg_rpo} and cannot record that in etcd. */
         COMMITS_HELD(
+                "commits are waiting for a standby until etcd has recorded that replication lag is near pg_rpo",
                 "commits are waiting for a standby: replication lag is near pg_rpo and etcd is unreachable",
                 "commits wait for a standby: replication lag nears pg_rpo, and etcd does not answer"),
         /** An asynchronous primary has recorded in etcd that its standbys may lack more than {@code pg_rpo}. */
@@ -242,21 +243,18 @@ public record AgentReport(
 
         private final String words;
 
-        /** The text that journals of earlier releases hold for it. */
-        private final String formerWords;
+        /** The texts that journals of earlier releases hold for it. */
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+        private final List<String> formerWords;
 
-        Ailment(String words) {
-            this(words, words);
-        }
-
-        Ailment(String words, String formerWords) {
+        Ailment(String words, String... formerWords) {
             this.words = words;
-            this.formerWords = formerWords;
+            this.formerWords = List.of(formerWords);
         }
 
         /** Whether {@code recorded}, a text from the journal, names this condition. */
         public boolean isRecordedAs(String recorded) {
-            return words.equals(recorded) || formerWords.equals(recorded);
+            return words.equals(recorded) || formerWords.contains(recorded);
         }
 
         /** For people. */
