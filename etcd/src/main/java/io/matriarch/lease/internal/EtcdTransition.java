@@ -220,7 +220,7 @@ public final class EtcdTransition implements AutoCloseable {
         /** The first step of a move, after {@link Verdict#VACANT}. */
         public void invite(OperationId move) {
             var invitation = new Invited(move.value());
-            // In this order, nobody can seal for an invitation that is being replaced.
+            // In this order, no agent can seal the old etcd for an invitation that is being replaced.
             here().member().permit(here(), invitation);
             there().member().invite(there(), invitation);
         }
