@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class EtcdLogin {
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    /** Hashing a password takes etcd a tenth of a second, for which its other clients may have to wait. */
+    private static final Duration BACKOFF = Duration.ofSeconds(2);
+
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Of an etcd that does not ask who somebody is; it may from some moment on. */
@@ -34,6 +38,9 @@ final class EtcdLogin {
     private final EtcdAccess.Login user;
     private @Nullable CompletableFuture<String> token;
 
+    /** Completes when etcd may be asked again after it has refused the password. */
+    private volatile CompletableFuture<Boolean> backoff = CompletableFuture.completedFuture(true);
+
     EtcdLogin(Channel channel, EtcdAccess.Login user) {
         this.channel = channel;
         this.user = user;
@@ -41,8 +48,33 @@ final class EtcdLogin {
 
     /** The connection for requests that say who asks. */
     Channel admitted(Budget budget) {
+        return with(await(token(), budget));
+    }
+
+    /** Requests that were refused with the same token share one new login. */
+    <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
+        var login = token();
+        var used = await(login, budget);
         try {
-            return with(token().get(budget.remaining().toNanos(), TimeUnit.NANOSECONDS));
+            return call.on(with(used), budget.remaining());
+        } catch (StatusRuntimeException refusal) {
+            if (!wasForgotten(used, refusal)) {
+                throw refusal;
+            }
+            forget(login);
+            return call.on(admitted(budget), budget.remaining());
+        }
+    }
+
+    private synchronized void forget(CompletableFuture<String> login) {
+        if (login.equals(token)) {
+            token = null;
+        }
+    }
+
+    private static String await(CompletableFuture<String> login, Budget budget) {
+        try {
+            return login.get(budget.remaining().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw Status.DEADLINE_EXCEEDED.asRuntimeException();
         } catch (ExecutionException e) {
@@ -64,32 +96,25 @@ final class EtcdLogin {
 
     /**
      * Whether etcd did not know who asked, and so has done nothing: it has forgotten the token, or wants one since a moment ago. Then it
-     * takes the name in a certificate for a user's, and mostly knows none of that name. If so, the next request logs in anew.
+     * takes the name in a certificate for a user's, and mostly knows none of that name.
      *
      * @see <a href="https://github.com/etcd-io/etcd/blob/release-3.4/etcdserver/api/v3rpc/rpctypes/error.go">the errors of etcd's API</a>
      */
-    synchronized boolean wasForgotten(StatusRuntimeException refusal) {
+    private static boolean wasForgotten(String used, StatusRuntimeException refusal) {
         var status = refusal.getStatus();
         var said = status.getDescription() == null ? "" : status.getDescription();
-        var forgotten = switch (status.getCode()) {
+        return switch (status.getCode()) {
             case UNAUTHENTICATED -> true;
             case INVALID_ARGUMENT ->
                 said.contains("user name is empty") || said.contains("revision of auth store is old");
-            case PERMISSION_DENIED ->
-                token != null
-                        && !token.isCompletedExceptionally()
-                        && token.getNow("?").equals(NOBODY_ASKS);
+            case PERMISSION_DENIED -> used.equals(NOBODY_ASKS);
             default -> false;
         };
-        if (forgotten) {
-            token = null;
-        }
-        return forgotten;
     }
 
     private synchronized CompletableFuture<String> token() {
         var known = token;
-        if (known == null || known.isCompletedExceptionally()) {
+        if (known == null || (known.isCompletedExceptionally() && backoff.isDone())) {
             known = logIn();
             token = known;
         }
@@ -113,7 +138,12 @@ final class EtcdLogin {
 
                             @Override
                             public void onError(Throwable failure) {
-                                if (Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION) {
+                                var code = Status.fromThrowable(failure).getCode();
+                                if (code == Status.Code.INVALID_ARGUMENT) {
+                                    backoff = new CompletableFuture<Boolean>()
+                                            .completeOnTimeout(true, BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
+                                }
+                                if (code == Status.Code.FAILED_PRECONDITION) {
                                     answer.complete(NOBODY_ASKS);
                                 } else {
                                     answer.completeExceptionally(failure);

@@ -43,14 +43,7 @@ final class EtcdMember {
         }
 
         <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
-            try {
-                return call.on(admitted(budget), budget.remaining());
-            } catch (StatusRuntimeException refusal) {
-                if (login.filter(user -> user.wasForgotten(refusal)).isEmpty()) {
-                    throw refusal;
-                }
-                return call.on(admitted(budget), budget.remaining());
-            }
+            return login.isPresent() ? login.get().ask(budget, call) : call.on(channel, budget.remaining());
         }
     }
 

@@ -1,7 +1,15 @@
 package io.matriarch.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.agent.EtcdAccess;
@@ -18,9 +26,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +113,46 @@ class GuardedEtcdIT {
             seen.clear();
             lease.release(held, PATIENCE);
             Eventually.within(PATIENCE, () -> !seen.isEmpty());
+        }
+    }
+
+    @Test
+    void requestsThatAreRefusedTogetherShareOneLoginAndAWrongPasswordIsNotRepeatedAtOnce() throws Exception {
+        try (var etcd = TestEtcd.guarded(authority);
+                var channels = new EtcdChannels(etcd.endpoints(), new EtcdAdmission(access(Optional.empty())));
+                var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            enableLogins(etcd);
+            var budget = Budget.of(Ticker.system(), PATIENCE);
+            var connection = new AtomicReference<Channel>();
+            channels.ask(budget, (channel, _) -> connection.compareAndSet(null, channel));
+            var logins = new AtomicInteger();
+            var counted = ClientInterceptors.intercept(connection.get(), new ClientInterceptor() {
+                @Override
+                public <Q, A> ClientCall<Q, A> interceptCall(
+                        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                    logins.incrementAndGet();
+                    return next.newCall(method, options);
+                }
+            });
+            var login = new EtcdLogin(counted, AGENT);
+            var together = new Phaser(10);
+            Callable<Boolean> request = () -> login.ask(budget, (_, _) -> {
+                if (together.getPhase() == 0) {
+                    together.arriveAndAwaitAdvance();
+                    throw Status.UNAUTHENTICATED.asRuntimeException();
+                }
+                return true;
+            });
+            for (var answer : clients.invokeAll(Collections.nCopies(10, request))) {
+                assertThat(answer.get()).isTrue();
+            }
+            assertThat(logins).hasValue(2);
+
+            var wrong = new EtcdLogin(counted, new Login(AGENT.user(), new Secret("outdated")));
+            for (var attempt = 0; attempt < 5; attempt++) {
+                assertThatThrownBy(() -> wrong.admitted(budget)).hasMessageContaining("authentication failed");
+            }
+            assertThat(logins).hasValue(3);
         }
     }
 
