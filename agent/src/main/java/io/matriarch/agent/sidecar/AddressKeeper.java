@@ -202,7 +202,7 @@ public final class AddressKeeper implements AutoCloseable {
                 }
                 place = Optional.of(address);
                 complain(Optional.empty());
-                if (ticker.nanos() - stay.get().latestNanos() > AddressClaim.MARGIN.toNanos()) {
+                if (ticker.nanos() - stay.get().latestNanos() > AddressClaim.MARGIN.toNanos() && !extend(now)) {
                     LOG.warn(
                             "removing virtual IP {}: the ip command was so slow that the address could outlast its lease",
                             address.spec().address());
@@ -219,6 +219,17 @@ public final class AddressKeeper implements AutoCloseable {
                         "cannot add virtual IP %s: %s".formatted(address.spec().address(), why)));
             }
         }
+    }
+
+    /** A renewal covers every lifetime that began before it was sent. It is tried only while there is time left to remove the address. */
+    private boolean extend(Held last) {
+        var sent = ticker.nanos();
+        if (last.claim().endNanos() - sent < PATIENCE.plus(AGAIN).toNanos()
+                || key.renew(last.claim().record(), AGAIN) != Outcome.WRITTEN) {
+            return false;
+        }
+        held = Optional.of(last.confirmed(sent));
+        return true;
     }
 
     /** It takes seconds, and the claim has to be renewed meanwhile. */

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -213,6 +216,23 @@ class AddressKeeperIT {
         } finally {
             holder.destroyForcibly().waitFor();
         }
+    }
+
+    @Test
+    void staysThroughASlowCommandWhileEtcdRenewsTheLease(@TempDir Path directory) throws IOException {
+        var log = Files.createFile(directory.resolve("commands"));
+        var wish = leads(1, 1);
+        var script =
+                "echo \"$*\" >>\"$0\"; case $* in *replace*) [ $(grep -c replace \"$0\") = 3 ] && sleep 0.85;; esac; exec \"$@\"";
+        var slow = List.of("sh", "-c", script, log.toString(), "ip", "netns", "exec", first);
+        keeper(1)
+                .consider(new Wish(
+                        new HostAddress(
+                                slow, wish.address().spec(), wish.address().own()),
+                        wish.terms(),
+                        wish.leads()));
+        Eventually.within(LIMIT, () -> run("cat", log.toString()).split("replace", -1).length > 5);
+        assertThat(log).content().doesNotContain(" del ");
     }
 
     /** An agent that was frozen just before it would add the address, and goes on when another host has it. */
