@@ -33,7 +33,7 @@ final class Relief {
     /** In place of that, for a primary that already refuses writes. */
     private static final Duration PAUSE_WITHOUT_WRITES = Duration.ofSeconds(15);
 
-    /** For the primary's clean-up to take effect, and for standbys that fill with it to report that. */
+    /** For the primary's clean-up to take effect, and for members that fill or gain space together to report that. */
     private static final Duration SETTLING = Duration.ofSeconds(3);
 
     private Relief() {}
@@ -46,6 +46,7 @@ final class Relief {
         }
         var heirs = state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()) && hasRoom(seen.node(id), primary))
+                .filter(id -> !isSettling(seen.node(id), now))
                 .sorted(Comparator.comparing(
                                 (InstanceId id) -> seen.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
@@ -70,11 +71,14 @@ final class Relief {
 
     private static boolean isDue(Leadership leader, NodeView primary, Instant now) {
         var pause = space(primary).filter(DiskReport::refusesWrites).isPresent() ? PAUSE_WITHOUT_WRITES : PAUSE;
-        var settles = space(primary)
-                .flatMap(_ -> primary.changes().healthAt())
+        return !isSettling(primary, now) && !now.isBefore(leader.since().plus(pause));
+    }
+
+    private static boolean isSettling(NodeView node, Instant now) {
+        return space(node)
+                .flatMap(_ -> node.changes().healthAt())
                 .filter(since -> now.isBefore(since.plus(SETTLING)))
                 .isPresent();
-        return !settles && !now.isBefore(leader.since().plus(pause));
     }
 
     private static boolean leadsTo(List<InstanceId> heirs, ClusterEvent event) {

@@ -51,6 +51,25 @@ class ReliefTest {
     }
 
     @Test
+    void aStandbyMustHaveHadRoomForAWhile() {
+        var scene = anHourLater();
+        for (var tick = 0; tick < 16; tick++) {
+            scene = scene.after(Duration.ofMillis(500))
+                    .withVolume(1, GIB)
+                    .withVolume(2, GIB)
+                    .withVolume(3, tick < 10 ? GIB : 50 * GIB)
+                    .react();
+        }
+        assertThat(scene.recorded()).noneMatch(event -> event instanceof SwitchoverStarted);
+        assertThat(scene.after(Duration.ofMillis(500))
+                        .withVolume(1, GIB)
+                        .withVolume(3, 50 * GIB)
+                        .react()
+                        .recorded())
+                .hasAtLeastOneElementOfType(SwitchoverStarted.class);
+    }
+
+    @Test
     void staysWhereNobodyHasRoom() {
         var scene = anHourLater()
                 .withWalDisk(1, GIB / 2, Optional.of(Ailment.WAL_DISK_FULL))

@@ -43,6 +43,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -342,6 +343,18 @@ public final class Scene {
                 seq,
                 last.postgres().with(new Supplies(Optional.empty(), disk, disk, Optional.empty())),
                 ailment,
+                Optional.empty());
+    }
+
+    /** Its last report, with a volume of 1 TiB as the agent's disk guard reports it. */
+    public Scene withVolume(int seq, long freeBytes) {
+        var server = lastReport(seq).postgres();
+        var volume = new DiskReport.Volume(
+                "data", true, freeBytes, 1L << 40, Optional.empty(), Optional.empty(), Optional.empty());
+        return said(
+                seq,
+                server.with(server.supplies().with(new DiskReport(List.of(volume), false, List.of()))),
+                Optional.of(Ailment.WAL_DISK_FULL).filter(_ -> volume.almostFull()),
                 Optional.empty());
     }
 

@@ -28,9 +28,13 @@ final class DiskMeter {
 
     private static final int REST_WITH_SPACE = 1_000;
 
+    /** For so long after a forecast any steady growth gives one, so that a varying rate does not turn the warning on and off. */
+    private static final Duration HYSTERESIS = Duration.ofMinutes(1);
+
     private final Ticker ticker;
     private DiskTrend trend = DiskTrend.NONE;
     private Optional<Thread> counting = Optional.empty();
+    private Optional<Long> forecastAtNanos = Optional.empty();
     private long countedAtNanos;
     private long countedFreeBytes;
     private volatile long tookNanos;
@@ -49,7 +53,7 @@ final class DiskMeter {
         trend = trend.after(
                 Duration.ofNanos(ticker.nanos()),
                 free + (reserve == DiskPolicy.Reserve.PRESENT ? limits.reserve() : 0));
-        var untilFull = trend.untilFull(free < limits.low());
+        var untilFull = forecast(free < limits.low());
         var atRisk = new DiskPolicy.Volume(
                         volume.name(), free, limits, volume.holdsWal(), reserve, untilFull, Optional.empty())
                 .isAtRisk();
@@ -73,6 +77,16 @@ final class DiskMeter {
                 reserve,
                 untilFull,
                 DiskCause.of(List.of(firstAtRisk, withSpace), latest, limits));
+    }
+
+    private Optional<Duration> forecast(boolean isLow) {
+        var untilFull = trend.untilFull(isLow);
+        if (untilFull.isPresent()) {
+            forecastAtNanos = Optional.of(ticker.nanos());
+        }
+        return untilFull.or(() -> forecastAtNanos
+                .filter(at -> ticker.nanos() - at < HYSTERESIS.toNanos())
+                .flatMap(_ -> trend.untilFull(true)));
     }
 
     private void count(DiskVolume volume, boolean atRisk) {
