@@ -47,7 +47,7 @@ final class EtcdLogin {
     }
 
     /** The connection for requests that say who asks. */
-    Channel admitted(Budget budget) {
+    private Channel admitted(Budget budget) {
         return with(await(token(), budget));
     }
 
@@ -67,7 +67,7 @@ final class EtcdLogin {
     }
 
     private synchronized void forget(CompletableFuture<String> login) {
-        if (login.equals(token)) {
+        if (login == token) {
             token = null;
         }
     }
@@ -90,8 +90,9 @@ final class EtcdLogin {
         return token == null || token.isCompletedExceptionally() ? channel : with(token.getNow(NOBODY_ASKS));
     }
 
+    /** Or waits for its next attempt. */
     synchronized boolean isUnderWay() {
-        return token != null && !token.isDone();
+        return token != null && (!token.isDone() || !backoff.isDone());
     }
 
     /**

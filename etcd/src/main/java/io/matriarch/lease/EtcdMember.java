@@ -29,6 +29,10 @@ final class EtcdMember {
     private final List<ClientInterceptor> interceptors;
     private final AtomicReference<@Nullable Connection> open = new AtomicReference<>();
     private volatile boolean failing;
+
+    /** The first requests also load the client's classes, so their timeout is not logged as a failure of etcd. */
+    private volatile boolean hasAsked;
+
     private volatile boolean closed;
 
     /**
@@ -37,10 +41,6 @@ final class EtcdMember {
      * @param login where etcd wants one
      */
     private record Connection(ManagedChannel channel, EtcdAccess access, Optional<EtcdLogin> login) {
-
-        Channel admitted(Budget budget) {
-            return login.map(user -> user.admitted(budget)).orElse(channel);
-        }
 
         <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
             return login.isPresent() ? login.get().ask(budget, call) : call.on(channel, budget.remaining());
@@ -60,6 +60,7 @@ final class EtcdMember {
 
     /** @throws StatusRuntimeException when it did not do what it was asked for, or nobody knows */
     <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
+        var isFirst = !hasAsked;
         var connection = connection();
         try {
             var value = connection.ask(budget, call);
@@ -67,9 +68,14 @@ final class EtcdMember {
             return value;
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
-                failed(connection, describe(e.getStatus()));
+                discard(connection);
+                if (!isFirst || e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                    failed(describe(e.getStatus()));
+                }
             }
             throw e;
+        } finally {
+            hasAsked = true;
         }
     }
 
@@ -126,12 +132,15 @@ final class EtcdMember {
         }
     }
 
-    private void failed(Connection connection, String why) {
+    private void discard(Connection connection) {
         var isLoggingIn = connection.login.filter(EtcdLogin::isUnderWay).isPresent();
         if (!isLoggingIn && open.compareAndSet(connection, null)) {
             // Not shutdownNow: calls of other threads on it end by their own deadlines.
             connection.channel.shutdown();
         }
+    }
+
+    private void failed(String why) {
         if (!failing && !closed) {
             failing = true;
             LOG.warn(

@@ -1,13 +1,11 @@
 package io.matriarch.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.matriarch.lease.LeaderLease.Acquisition;
@@ -34,7 +32,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,25 +115,23 @@ class GuardedEtcdIT {
 
     @Test
     void requestsThatAreRefusedTogetherShareOneLoginAndAWrongPasswordIsNotRepeatedAtOnce() throws Exception {
+        var logins = new AtomicInteger();
+        var counter = new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                logins.incrementAndGet();
+                return next.newCall(method, options);
+            }
+        };
+        var admission = new EtcdAdmission(access(Optional.of(AGENT)));
         try (var etcd = TestEtcd.guarded(authority);
-                var channels = new EtcdChannels(etcd.endpoints(), new EtcdAdmission(access(Optional.empty())));
+                var channels = new EtcdChannels(etcd.endpoints(), admission, counter);
                 var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             enableLogins(etcd);
             var budget = Budget.of(Ticker.system(), PATIENCE);
-            var connection = new AtomicReference<Channel>();
-            channels.ask(budget, (channel, _) -> connection.compareAndSet(null, channel));
-            var logins = new AtomicInteger();
-            var counted = ClientInterceptors.intercept(connection.get(), new ClientInterceptor() {
-                @Override
-                public <Q, A> ClientCall<Q, A> interceptCall(
-                        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-                    logins.incrementAndGet();
-                    return next.newCall(method, options);
-                }
-            });
-            var login = new EtcdLogin(counted, AGENT);
             var together = new Phaser(10);
-            Callable<Boolean> request = () -> login.ask(budget, (_, _) -> {
+            Callable<EtcdReply<Boolean>> request = () -> channels.ask(budget, (_, _) -> {
                 if (together.getPhase() == 0) {
                     together.arriveAndAwaitAdvance();
                     throw Status.UNAUTHENTICATED.asRuntimeException();
@@ -144,13 +139,13 @@ class GuardedEtcdIT {
                 return true;
             });
             for (var answer : clients.invokeAll(Collections.nCopies(10, request))) {
-                assertThat(answer.get()).isTrue();
+                assertThat(answer.get()).isInstanceOf(EtcdReply.Answer.class);
             }
             assertThat(logins).hasValue(2);
 
-            var wrong = new EtcdLogin(counted, new Login(AGENT.user(), new Secret("outdated")));
+            admission.renew(access(Optional.of(new Login(AGENT.user(), new Secret("outdated")))));
             for (var attempt = 0; attempt < 5; attempt++) {
-                assertThatThrownBy(() -> wrong.admitted(budget)).hasMessageContaining("authentication failed");
+                assertThat(request.call()).asString().contains("authentication failed");
             }
             assertThat(logins).hasValue(3);
         }
