@@ -198,7 +198,7 @@ final class DiskGuard implements AutoCloseable {
                 wal.keepBytes(),
                 wal.unarchivedBytes(),
                 slots,
-                wal.keepsSlots() || (mayRefuse() && !allReconnecting.hasPassed()));
+                wal.keepsSlots() || (mayRefuse() && lastRole == Role.PRIMARY && !allReconnecting.hasPassed()));
     }
 
     private boolean mayRefuse() {

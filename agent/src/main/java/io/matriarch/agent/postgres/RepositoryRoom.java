@@ -7,6 +7,7 @@ import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.text.Amounts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -50,7 +51,7 @@ final class RepositoryRoom {
                         "not enough disk space for %s on the data volume: %s of %s free; free space or move the repository (pgbackrest_repo)"
                                 .formatted(
                                         bytes == 0
-                                                ? (stopsArchiving(disk) ? "backups and archived WAL" : "backups")
+                                                ? (takesWal(backups, number) ? "backups" : "backups and archived WAL")
                                                 : "a backup of " + Amounts.bytes(bytes),
                                         Amounts.bytes(disk.freeBytes()),
                                         Amounts.bytes(disk.totalBytes())));
@@ -58,26 +59,46 @@ final class RepositoryRoom {
 
     /** Whether WAL may be archived to repository 1 or 2. */
     boolean takesWal(BackupSpec backups, int number) {
-        return sharedDisks(backups, number).noneMatch(RepositoryRoom::stopsArchiving);
+        return sharedDisks(backups, number).noneMatch(disk -> stopsArchiving(disk, repository(backups, number)));
     }
 
-    /** After the release of slots, which may make a gap in the archive needless, and before a switchover. */
-    private static boolean stopsArchiving(Disk disk) {
+    /**
+     * The archive may borrow the space of pg_wal, which the stages of a filling disk get back: that can spare it a gap. It does so until slots
+     * have been released, and stops before a switchover.
+     */
+    private boolean stopsArchiving(Disk disk, Path repository) {
         var limits = new DiskLimits(disk.totalBytes());
-        return isLittle(disk.freeBytes(), disk) && disk.freeBytes() < (limits.releaseSlots() + limits.switchOver()) / 2;
+        return isLittle(disk.freeBytes(), disk)
+                && (disk.freeBytes() < (limits.releaseSlots() + limits.switchOver()) / 2
+                        || isLittle(disk.freeBytes() + walBytesBeside(repository), disk));
+    }
+
+    private long walBytesBeside(Path repository) {
+        var wal = home.data().resolve("pg_wal");
+        try (var files = Files.list(wal)) {
+            return isOnOneDisk(wal, repository)
+                    ? files.mapToLong(file -> file.toFile().length()).sum()
+                    : 0;
+        } catch (IOException | UncheckedIOException unreadable) {
+            return 0;
+        }
     }
 
     private Stream<Disk> sharedDisks(BackupSpec backups, int number) {
         if (backups.isRemote(number)) {
             return Stream.empty();
         }
-        var repository = nearest(
-                Optional.ofNullable(BackrestOptions.repository(backups, number).get("path"))
-                        .map(Path::of)
-                        .orElse(home.directory()));
+        var repository = repository(backups, number);
         return Stream.of(home.data(), home.data().resolve("pg_wal"))
                 .filter(written -> isOnOneDisk(written, repository))
                 .flatMap(written -> disks.apply(written).stream());
+    }
+
+    private Path repository(BackupSpec backups, int number) {
+        return nearest(
+                Optional.ofNullable(BackrestOptions.repository(backups, number).get("path"))
+                        .map(Path::of)
+                        .orElse(home.directory()));
     }
 
     private static boolean isLittle(long freeBytes, Disk disk) {

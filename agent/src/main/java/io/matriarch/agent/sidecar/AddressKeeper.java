@@ -44,6 +44,9 @@ public final class AddressKeeper implements AutoCloseable {
     private Optional<Wish> told = Optional.empty();
     private Optional<Wish> wish = Optional.empty();
     private Optional<Held> held = Optional.empty();
+    /** Whether another thread is using the key. */
+    private boolean isRenewing;
+
     /** The address as it was added last, with its network interface: that is not looked for each time. */
     private Optional<HostAddress> place = Optional.empty();
 
@@ -182,8 +185,10 @@ public final class AddressKeeper implements AutoCloseable {
                 .name("address-claim")
                 .start(() -> outcome.set(key.renew(last.claim().record(), RENEWAL_PATIENCE)));
         if (!renewal.join(Duration.ofNanos(last.claim().lastCallNanos() - sentNanos))) {
+            isRenewing = true;
             show(last);
             renewal.join();
+            isRenewing = false;
         }
         return Objects.requireNonNull(outcome.get());
     }
@@ -224,8 +229,8 @@ public final class AddressKeeper implements AutoCloseable {
     /** A renewal covers every lifetime that began before it was sent. It is tried only while there is time left to remove the address. */
     private boolean extend(Held last) {
         var sent = ticker.nanos();
-        if (last.claim().endNanos() - sent < PATIENCE.plus(AGAIN).toNanos()
-                || key.renew(last.claim().record(), AGAIN) != Outcome.WRITTEN) {
+        var spare = Duration.ofNanos(last.claim().endNanos() - sent).minus(PATIENCE);
+        if (isRenewing || spare.compareTo(AGAIN) < 0 || key.renew(last.claim().record(), spare) != Outcome.WRITTEN) {
             return false;
         }
         held = Optional.of(last.confirmed(sent));

@@ -20,6 +20,8 @@ import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,7 +197,7 @@ class BackrestIT {
 
     /** PostgreSQL would stop on a full disk. What is still there of the WAL that was let go is archived once there is room. */
     @Test
-    void aRepositoryBesideTheDataGivesWayWhereTheDiskIsNearlyFull() {
+    void aRepositoryBesideTheDataGivesWayWhereTheDiskIsNearlyFull() throws IOException {
         try (var herd = Herd.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
@@ -207,9 +209,14 @@ class BackrestIT {
                     _ -> Optional.of(new Disk(free.get(), 1000L << 30)));
             assertThat(backups.look(leader.settings(), true).trouble()).isEmpty();
 
+            try (var retained = new RandomAccessFile(
+                    leader.home().data().resolve("pg_wal/retained").toFile(), "rw")) {
+                retained.setLength(3L << 30);
+            }
             // Slots are released from here on.
             free.set((6L << 30) - 1);
             var trouble = backups.look(leader.settings(), true).trouble();
+            Files.delete(leader.home().data().resolve("pg_wal/retained"));
             var kept = switchWal(leader);
             awaitArchived(leader, kept);
             assertThat(leader.home().directory()).isDirectoryRecursivelyContaining("glob:**/archive/**/" + kept + "-*");
