@@ -85,6 +85,7 @@ public final class AgentDecider {
             case Input.ArchiveSeen(var id, var report) -> Archiving.seen(turn, id, report);
             case Input.IntegritySeen(var report) -> Archiving.seen(turn, report);
             case Input.BackedUp(var id, var outcome) -> Archiving.ended(turn, id, outcome);
+            case Input.PeerSeen seen -> SiteLink.seen(turn, seen);
             case Input.Tick() -> {}
         }
     }
@@ -122,9 +123,7 @@ public final class AgentDecider {
         switch (turn.pledge.assignment().get()) {
             case Assignment.Lead goal ->
                 followed(goal)
-                        .ifPresentOrElse(
-                                upstream -> StandbyLeading.pursue(turn, goal, upstream),
-                                () -> Leading.pursue(turn, goal));
+                        .ifPresentOrElse(_ -> StandbyLeading.pursue(turn, goal), () -> Leading.pursue(turn, goal));
             case Assignment.Follow goal -> Following.pursue(turn, goal.system(), goal.leaderReady(), upstreamOf(goal));
             case Assignment.Detach _ -> Detaching.pursue(turn);
             case Assignment.Rest _ -> {
@@ -145,6 +144,15 @@ public final class AgentDecider {
             case Assignment.Follow follow -> Optional.of(upstreamOf(follow));
             case Assignment.Detach _, Assignment.Rest _ -> Optional.empty();
         };
+    }
+
+    /** The same by the present assignment. One site follows the primary of the other, wherever that is. */
+    static Optional<Upstream> upstream(Turn turn) {
+        return turn.pledge
+                .assignment()
+                .flatMap(goal -> goal instanceof Assignment.Lead lead
+                        ? lead.upstream().flatMap(declared -> SiteLink.upstream(turn, declared))
+                        : followed(goal));
     }
 
     static Upstream upstreamOf(Assignment.Follow goal) {

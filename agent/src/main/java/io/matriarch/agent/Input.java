@@ -6,7 +6,9 @@ import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.IntegrityReport;
+import io.matriarch.protocol.internal.site.PeerServer;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,6 +86,9 @@ public sealed interface Input {
 
     /** Whether etcd takes what this agent publishes; said when that changes. */
     record Heard(boolean byEtcd) implements Input {}
+
+    /** A host of the other site has answered, or has not because of {@code problem}. */
+    record PeerSeen(NodeAddress address, Optional<PeerServer> server, String problem) implements Input {}
 
     /** Time has passed. */
     record Tick() implements Input {}

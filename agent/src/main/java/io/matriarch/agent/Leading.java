@@ -27,6 +27,9 @@ final class Leading {
                 && goal.system().filter(turn.server::isForeignTo).isPresent()) {
             turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
+        } else if (SiteLink.objection(turn).isPresent()) {
+            AgentDecider.describe(turn);
+            SiteLink.objection(turn).ifPresent(turn::blockedBy);
         } else if (isOfAnotherTime(turn, goal)) {
             takeRestored(turn, goal.restored().orElseThrow());
         } else if (WalIntegrity.olderCopy(turn).isPresent()) {

@@ -43,6 +43,7 @@ final class LeaseKeeping {
         if (server.mayWrite()
                 && (turn.isDue(turn.deadlineNanos())
                         || Resignation.isDue(turn)
+                        || SiteLink.isSuperseded(turn)
                         || isSucceededUnproven(turn)
                         || isSucceededUnpledged(turn)
                         || isSucceededWhileMaking(turn)

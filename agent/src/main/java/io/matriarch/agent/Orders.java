@@ -7,6 +7,7 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.site.SiteRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -77,6 +78,7 @@ final class Orders {
             HandsOff.end(turn);
         }
         if (!config.equals(turn.config)) {
+            SiteLink.configured(turn, config);
             turn.config = config;
             turn.act(new Action.KeepConfig(config));
         }
@@ -126,7 +128,8 @@ final class Orders {
 
     private static List<Object> way(Assignment assignment) {
         return switch (assignment) {
-            case Assignment.Lead goal -> List.of("lead", goal.epoch(), goal.upstream());
+            case Assignment.Lead goal ->
+                List.of("lead", goal.epoch(), goal.upstream(), goal.site().map(SiteRecord::role));
             case Assignment.Follow goal -> List.of("follow", goal.epoch(), AgentDecider.serverOf(goal));
             case Assignment.Detach goal -> List.of("detach", goal.epoch());
             case Assignment.Rest goal -> List.of("rest", goal.epoch());

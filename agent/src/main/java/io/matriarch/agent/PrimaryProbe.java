@@ -13,22 +13,27 @@ import java.util.Optional;
  *
  * @param underWay the id of the probe that has not ended
  * @param last the result, until WAL is received again
+ * @param site the results of probing the other site
  */
-record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notBefore) {
+record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notBefore, SiteLink site) {
 
     private static final Duration SOONEST_LOOK = Duration.ofMillis(100);
 
     static PrimaryProbe none(long now) {
-        return new PrimaryProbe(Optional.empty(), Optional.empty(), now);
+        return new PrimaryProbe(Optional.empty(), Optional.empty(), now, SiteLink.NONE);
+    }
+
+    static void siteChanged(Turn turn, SiteLink next) {
+        turn.probe = new PrimaryProbe(turn.probe.underWay, turn.probe.last, turn.probe.notBefore, next);
     }
 
     static void pursue(Turn turn) {
         var primary = primary(turn).filter(_ -> untilOverdue(turn).isEmpty());
         if (primary.isEmpty()) {
-            turn.probe = none(turn.now);
+            turn.probe = new PrimaryProbe(Optional.empty(), Optional.empty(), turn.now, turn.probe.site);
         } else if (turn.probe.underWay().isEmpty() && turn.isDue(turn.probe.notBefore())) {
             var id = turn.nextId();
-            turn.probe = new PrimaryProbe(Optional.of(id), turn.probe.last(), turn.now);
+            turn.probe = new PrimaryProbe(Optional.of(id), turn.probe.last(), turn.now, turn.probe.site);
             turn.act(new Action.Probe(
                     id,
                     primary.get().leaderAddress(),
@@ -40,7 +45,7 @@ record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notB
     static void ended(Turn turn, Input.Probed probed) {
         if (turn.probe.underWay().equals(Optional.of(probed.id()))) {
             turn.probe = new PrimaryProbe(
-                    Optional.empty(), probed.result(), turn.in(turn.timings().probe()));
+                    Optional.empty(), probed.result(), turn.in(turn.timings().probe()), turn.probe.site);
         }
     }
 

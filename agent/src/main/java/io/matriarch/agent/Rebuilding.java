@@ -97,7 +97,7 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                 .flatMap(goal -> goal instanceof Assignment.Follow follow
                         ? Optional.of(new ServerWork.AssessDiscard(
                                 AgentDecider.upstreamOf(follow.directly()), follow.history()))
-                        : AgentDecider.followed(goal)
+                        : AgentDecider.upstream(turn)
                                 .map(upstream -> new ServerWork.AssessDiscard(upstream, Optional.empty())));
     }
 

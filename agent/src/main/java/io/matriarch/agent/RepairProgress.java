@@ -68,10 +68,7 @@ final class RepairProgress {
 
     /** The result of a comparison counts only if it was with the present upstream. */
     static void fitted(Turn turn, ServerWork work, Fit fit) {
-        var still = turn.pledge
-                .assignment()
-                .flatMap(AgentDecider::followed)
-                .filter(leader -> work.equals(new ServerWork.CheckFit(leader)));
+        var still = AgentDecider.upstream(turn).filter(leader -> work.equals(new ServerWork.CheckFit(leader)));
         if (still.isEmpty()) {
             return;
         }
@@ -251,9 +248,7 @@ final class RepairProgress {
 
     /** Whether it was a rewind to whom it is to follow now. */
     private static boolean isStillFollowed(Turn turn, ServerWork rewind) {
-        return turn.pledge
-                .assignment()
-                .flatMap(AgentDecider::followed)
+        return AgentDecider.upstream(turn)
                 .filter(leader -> rewind.equals(new ServerWork.Rewind(leader)))
                 .isPresent();
     }

@@ -264,7 +264,8 @@ final class Reporting {
                                 ReplayGate.advances(turn),
                                 turn.saved.stored().rebuilds(),
                                 turn.archive.integrity().unlessEmpty())
-                        .unlessEmpty());
+                        .unlessEmpty(),
+                SiteLink.report(turn));
     }
 
     private static Optional<Activity> ofRepository(Turn turn) {

@@ -1,9 +1,14 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The way to lead a standby cluster: hold the leader key, by which everybody knows whom to follow, and be a standby of the server outside.
@@ -13,6 +18,10 @@ final class StandbyLeading {
 
     /** What a server outside is called, which has no name here. No instance can have it. */
     private static final String NAME = "upstream";
+
+    private static final int QUICK_CHECKS = 10;
+    private static final Duration SOON = Duration.ofMillis(500);
+    private static final Duration LATER = Duration.ofSeconds(10);
 
     private StandbyLeading() {}
 
@@ -28,7 +37,7 @@ final class StandbyLeading {
                 .isPresent();
     }
 
-    static void pursue(Turn turn, Lead goal, Upstream upstream) {
+    static void pursue(Turn turn, Lead goal) {
         if (turn.server.isUp() && turn.server.mayWrite()) {
             turn.serve(turn.stop());
             return;
@@ -39,9 +48,48 @@ final class StandbyLeading {
         }
         var held = LeaseKeeping.isHeldFor(turn, goal);
         var refusal = turn.obstacle();
-        Following.pursue(turn, goal.system(), true, upstream);
+        var upstream = AgentDecider.upstream(turn);
+        if (upstream.isEmpty()) {
+            runAlone(turn, "the other site has no reachable primary");
+        } else if (goal.site().filter(record -> record.role().keepsWal()).isPresent()) {
+            followWithoutLoss(turn, upstream.get());
+        } else {
+            Following.pursue(turn, goal.system(), true, upstream.get());
+        }
         if (!held && turn.obstacle().isEmpty()) {
             refusal.ifPresent(turn::blockedBy);
+        }
+    }
+
+    private static void runAlone(Turn turn, String why) {
+        turn.blockedBy(why);
+        if (!turn.server.isUp()
+                && AgentDecider.describe(turn)
+                && turn.server.data().isPresent()
+                && turn.mayTry()) {
+            turn.serve(new ServerWork.StartAlone());
+        }
+    }
+
+    /** It may have the only copy of some commits, so it streams if it simply can, and is otherwise left as it is. */
+    private static void followWithoutLoss(Turn turn, Upstream upstream) {
+        var fit = turn.repair.fit().orElseGet(Fit.Untold::new);
+        var follows = turn.server.following().equals(Optional.of(upstream));
+        if (!turn.server.isUp()) {
+            runAlone(turn, "starting as a standby");
+        } else if (StandbyLimits.needRestart(turn.server.seen())) {
+            turn.serve(turn.stop());
+        } else if (turn.duty.side().isEmpty() && !(follows && Following.isStreamingFrom(turn, upstream))) {
+            if (!follows && (fit instanceof Fit.CanStream || fit instanceof Fit.InArchive) && turn.mayTry()) {
+                turn.serve(new ServerWork.Follow(
+                        fit instanceof Fit.InArchive ? upstream.after(CatchUp.RESTORE_FROM_ARCHIVE) : upstream));
+            } else if (RepairProgress.beginCheck(turn, turn.repair.checks() < QUICK_CHECKS ? SOON : LATER)) {
+                turn.serve(new ServerWork.CheckFit(upstream));
+            }
+        }
+        if (fit instanceof Fit.Diverged || fit instanceof Fit.OtherFork || fit instanceof Fit.WalRemoved) {
+            turn.blockedBy(
+                    "it cannot stream from the other site with its present data; `matriarch site rejoin` rewinds or clones it");
         }
     }
 

@@ -61,6 +61,9 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -94,6 +97,9 @@ sealed interface OperationEnd {
             case MajorUpgradeEnded e ->
                 e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
             case MajorUpgradeStarted _, MajorUpgradeStepEnded _, MajorUpgradeAdvanced _ -> Optional.empty();
+            case SiteSwitchEnded e ->
+                e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
+            case SiteSwitchAdvanced _, SiteRoleChanged _ -> Optional.empty();
             case RolloutCompleted e -> done(operation, e.operation());
             case RolloutAbandoned e -> failed(operation, e.operation(), e.reason());
             case PasswordRotationCompleted e -> done(operation, e.operation());

@@ -13,6 +13,7 @@ import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,6 +30,7 @@ public final class AgentReactions {
                 && !state.isOutdated()
                 && state.handover().isEmpty()
                 && !MajorUpgrade.isOffline(state)
+                && !SiteSwitch.isOffline(state)
                 && state.change()
                         .filter(change -> change instanceof LeadershipChange.Failover failover
                                 && failover.restored().isPresent())

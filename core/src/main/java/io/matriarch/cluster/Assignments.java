@@ -17,6 +17,10 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +47,12 @@ public final class Assignments {
         }
         if (isLeaving(id)) {
             return Optional.of(new Assignment.Rest(state.epoch()));
+        }
+        if (SiteSwitch.isOffline(state) && state.isLedBy(id)) {
+            var pair = SitePair.of(state.settings()).orElseThrow();
+            return Optional.of(new Assignment.Follow(
+                            state.epoch(), SitePair.LINK, pair.hosts().getFirst(), pair.port(), false, state.system())
+                    .atHandover());
         }
         var upgrading = UpgradeOrders.assignment(state, id);
         if (upgrading.isPresent()) {
@@ -185,15 +195,18 @@ public final class Assignments {
     }
 
     private Assignment.Lead lead(Epoch epoch, boolean mayInitialize, Optional<Lsn> notBefore, Quorum quorum) {
+        var token = SiteSwitch.in(state, SiteSwitch.Phase.PROMOTING).flatMap(SiteSwitch::token);
         return new Assignment.Lead(
-                epoch,
-                mayInitialize,
-                state.system(),
-                notBefore,
-                Optional.of(quorum).filter(_ -> state.isQuorum()),
-                Optional.empty(),
-                state.upstream(),
-                leastTimeline());
+                        epoch,
+                        mayInitialize,
+                        state.system(),
+                        token.map(issued -> issued.end().max(notBefore.orElse(Lsn.ZERO)))
+                                .or(() -> notBefore),
+                        Optional.of(quorum).filter(_ -> state.isQuorum()),
+                        Optional.empty(),
+                        state.upstream(),
+                        leastTimeline())
+                .at(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 
     /** No promotion takes less than 2. */

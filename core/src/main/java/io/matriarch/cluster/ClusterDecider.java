@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.job.JobDecider;
+import io.matriarch.cluster.internal.site.SiteDecider;
 import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
@@ -39,6 +40,7 @@ import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -125,6 +127,7 @@ public final class ClusterDecider {
                     ClusterCommand.Unsupported _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.Site _,
                     ClusterCommand.Abort _ -> Optional.empty();
         };
     }
@@ -160,6 +163,8 @@ public final class ClusterDecider {
             case ClusterCommand.Backup c -> backup(c.type());
             case ClusterCommand.Restore c -> restore(c);
             case ClusterCommand.StartJob c -> new JobDecider(new DecisionContext(state, seen, now, ids), c).decide();
+            case ClusterCommand.Site c ->
+                new SiteDecider(new DecisionContext(state, seen, now, ids)).decide(c.request());
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(new DecisionContext(state, seen, now, ids), c);
         };
@@ -201,7 +206,9 @@ public final class ClusterDecider {
                 events.add(new InstanceAdded(declared, now));
             }
         }
-        var settings = spec.settings().asDated(state.settings(), now).datedAt(now);
+        var settings = SitePair.inForce(state, spec.settings())
+                .asDated(state.settings(), now)
+                .datedAt(now);
         if (!settings.equals(state.settings())) {
             events.add(new ClusterReconfigured(settings, now));
         }

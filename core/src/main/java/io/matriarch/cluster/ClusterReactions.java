@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.site.SiteProgress;
 import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
@@ -30,6 +32,7 @@ import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.DeclaredRole;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * What follows from what was seen, one step at a time: the same state, observations and time give the same answer, and once its
@@ -70,15 +74,40 @@ public final class ClusterReactions {
             case UNKNOWN, REMOVED -> Reaction.none();
             case LEAVING -> RemovalProgress.react(state, seen, now);
             case MANAGED ->
-                AdoptionProgress.react(state, seen, now)
+                ofSite(state, seen, now, ids, SiteProgress::recordOfHosts)
+                        .or(() -> AdoptionProgress.react(state, seen, now))
                         .or(() -> MajorUpgradeProgress.react(state, seen, now, ids))
-                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).react());
+                        .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
+                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).besideSiteSwitch());
         };
     }
 
     /** The next step of an agent that holds the decider key. */
     static Reaction failoverAndRejoin(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        return new ClusterReactions(state, seen, now, ids, true).react();
+        return ofSite(state, seen, now, ids, SiteProgress::urgent)
+                .orElseGet(() -> new ClusterReactions(state, seen, now, ids, true).react());
+    }
+
+    private static Optional<Reaction> ofSite(
+            ClusterState state,
+            Observations seen,
+            Instant now,
+            IdGenerator ids,
+            Function<SiteProgress, List<ClusterEvent>> step) {
+        return SiteProgress.concerns(state)
+                ? Optional.of(step.apply(new SiteProgress(new DecisionContext(state, seen, now, ids))))
+                        .filter(events -> !events.isEmpty())
+                        .map(events -> new Reaction(FirstWrite.superseding(state, events, now), new TreeSet<>()))
+                : Optional.empty();
+    }
+
+    /** Clients wait for a site that catches up, and agents do not report a new position at once. */
+    private Reaction besideSiteSwitch() {
+        var reaction = SiteSwitch.isOffline(state) ? Reaction.none() : react();
+        return reaction.needs().isEmpty()
+                        && SiteSwitch.in(state, SiteSwitch.Phase.CATCHING_UP).isPresent()
+                ? new Reaction(reaction.events(), new TreeSet<>(List.of(Assessment.Need.FRESH_REPORTS)))
+                : reaction;
     }
 
     /** Whether nothing is under way: it has a leader, and nothing is waited for or held against it. */
@@ -86,6 +115,7 @@ public final class ClusterReactions {
         return state.lifecycle() == Lifecycle.MANAGED
                 && !state.isOutdated()
                 && !MajorUpgrade.isOffline(state)
+                && state.siteSwitch().isEmpty()
                 && state.leader().isPresent()
                 && state.change().isEmpty()
                 && state.suspicion().isEmpty();

@@ -13,8 +13,10 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.RevocationAbandoned;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +87,9 @@ final class DecisionImport {
 
     private void abandonOwnChange(LoggedDecision entry) {
         var reason = "it was not stored in etcd before the agent of %s took over deciding".formatted(entry.decider());
+        SiteSwitch.in(state, SiteSwitch.Phase.STOPPING)
+                .ifPresent(own -> add(
+                        new SiteSwitchEnded(own.operation(), false, "the site switch was aborted: " + reason, now)));
         state.change()
                 .filter(own -> !isSameChange(own, entry.during()))
                 .<ClusterEvent>flatMap(own -> switch (own) {

@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import java.util.Optional;
 
 /** The one-off task that each agent has to perform, derived from the state. */
@@ -56,7 +57,11 @@ final class Directives {
                 .filter(change -> change instanceof LeadershipChange.Switchover switchover
                         && switchover.isBeingPrepared()
                         && switchover.from().equals(id))
-                .flatMap(change -> perform(state, id, change.operation(), ToAgent.Work.CHECKPOINT));
+                .map(LeadershipChange::operation)
+                .or(() -> SiteSwitch.in(state, SiteSwitch.Phase.CHECKPOINT)
+                        .filter(_ -> state.isLedBy(id))
+                        .map(SiteSwitch::operation))
+                .flatMap(operation -> perform(state, id, operation, ToAgent.Work.CHECKPOINT));
     }
 
     private static Optional<ToAgent.Perform> work(ClusterState state, InstanceId id, NodeView node, InstanceTask task) {

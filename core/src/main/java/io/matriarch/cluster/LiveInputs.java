@@ -1,5 +1,7 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.site.SiteStatus;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.agent.AgentReport;
@@ -31,7 +33,8 @@ public record LiveInputs(
         List<PostgresReport.StandbyLink> replication,
         Optional<Refusal> refusal,
         Optional<List<String>> conditions,
-        Optional<SortedMap<InstanceId, DiskReport>> disks) {
+        Optional<SortedMap<InstanceId, DiskReport>> disks,
+        Optional<SiteStatus> site) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
@@ -40,7 +43,7 @@ public record LiveInputs(
     /** Without conditions and disks. */
     public LiveInputs(
             Instant at, Observed observed, List<PostgresReport.StandbyLink> replication, Optional<Refusal> refusal) {
-        this(at, observed, replication, refusal, Optional.empty(), Optional.empty());
+        this(at, observed, replication, refusal, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Those of a cluster with that state and those observations. */
@@ -59,7 +62,8 @@ public record LiveInputs(
                         .flatMap(id -> seen.node(id).word().stream())
                         .flatMap(LiveInputs::conditionsOf)
                         .toList()),
-                Optional.of(disks));
+                Optional.of(disks),
+                SiteStatus.of(DecisionContext.preview(state, seen, now)));
     }
 
     private static Stream<String> conditionsOf(AgentReport report) {

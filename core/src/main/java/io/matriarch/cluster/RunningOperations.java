@@ -6,11 +6,14 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.OperationStatus;
 import io.matriarch.cluster.internal.job.JobOperation;
+import io.matriarch.cluster.internal.site.SiteOperation;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ public final class RunningOperations {
             UpgradeOperation::in,
             HandoverOperation::in,
             OutdatedJournalOperation::in,
+            SiteOperation::in,
             LeaderChangeOperation::in,
             RolloutOperation::in,
             TaskOperation::in,
@@ -68,6 +72,19 @@ public final class RunningOperations {
     public static List<OperationId> ids(ClusterState state, Instant now) {
         return in(DecisionContext.preview(state, Observations.none(now), now)).stream()
                 .map(Operation::id)
+                .toList();
+    }
+
+    /** The events that end what would make a server of this cluster primary. */
+    public static List<ClusterEvent> endOfWrites(DecisionContext context, String why) {
+        var restores = context.state().instances().values().stream()
+                .<ClusterEvent>flatMap(member -> member
+                        .task()
+                        .filter(task -> task.kind() == TaskKind.RESTORE)
+                        .map(task -> new InstanceTaskFailed(task.operation(), member.id(), why, context.now()))
+                        .stream());
+        return Stream.concat(
+                        LeaderChangeOperation.in(context).flatMap(change -> change.abandoned(why).stream()), restores)
                 .toList();
     }
 

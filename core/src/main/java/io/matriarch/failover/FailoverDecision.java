@@ -137,6 +137,21 @@ public final class FailoverDecision {
         return started(newEpoch(operation), choice, Optional.empty());
     }
 
+    /** A step of a site switch, in which no instance of this cluster has to be fenced. */
+    public FailoverStarted ofSite(
+            OperationId operation, InstanceId candidate, String reason, Optional<StandbySet> standbys) {
+        return started(
+                newEpoch(operation),
+                new Assessment.Promote(
+                        candidate,
+                        reason,
+                        List.of(LeaderEvidence.leaderKey(seen, now)),
+                        List.of(),
+                        standbys,
+                        Optional.empty()),
+                Optional.empty());
+    }
+
     /** The restore {@code task} has completed on {@code instance}, which becomes primary with the restored data. */
     public FailoverStarted afterRestore(InstanceId instance, InstanceTask task) {
         var restoration = task.restoration().orElseThrow();

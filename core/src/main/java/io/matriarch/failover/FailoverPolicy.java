@@ -67,7 +67,9 @@ public final class FailoverPolicy {
 
     /** The quorum rule also holds after a change to async mode for as long as commits wait for standbys: until then the lease proves nothing. */
     private FailoverRule rule() {
-        return state.isQuorum() || new SynchronousStandbys(state, leader, seen, timings, now).areRequired()
+        return state.isQuorum()
+                        || (!state.isStandby()
+                                && new SynchronousStandbys(state, leader, seen, timings, now).areRequired())
                 ? new Revocation(state, leader, seen, timings, now)
                 : new AsyncFailover(state, leader, seen, timings, now);
     }

@@ -196,6 +196,7 @@ public final class RecordedObservations {
                 report.probe(),
                 Optional.empty(),
                 Optional.empty(),
-                storage);
+                storage,
+                Optional.empty());
     }
 }

@@ -83,7 +83,14 @@ public final class LeaseProtocol {
         // Taken anew in the same epoch, the record stays: PostgreSQL may be on the way from one set to another.
         var standbys = seen.recorded().filter(record::equals).isPresent()
                 ? Optional.<StandbyRecord>empty()
-                : claim.standbys().map(set -> record(latest(seen), lease.epoch(), set, claim.held()));
+                : claim.standbys()
+                        .map(set -> record(
+                                latest(seen)
+                                        .or(() -> seen.recorded()
+                                                .map(last -> StandbyRecord.settled(last.epoch(), StandbySet.NONE))),
+                                lease.epoch(),
+                                set,
+                                claim.held()));
         var request = transactions.take(seen, record, standbys, lease.leaseId());
         return new Transact<>(request, reply -> switch (reply) {
             case Answer<EtcdTransaction.Answer>(var answer) -> {

@@ -20,6 +20,7 @@ import akka.persistence.typed.javadsl.ReplyEffect;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.failover.Assessment.Need;
 import io.matriarch.failover.Deposed;
 import io.matriarch.failover.Observations;
@@ -51,6 +52,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -125,12 +127,14 @@ public final class ClusterActor
     private final TimerScheduler<Message> timers;
     private final ClusterName name;
     private final Surroundings surroundings;
+    private final SiteCourier.Clusters others;
     private final SteadyClock clock;
     private final EventNarrator narrator = new EventNarrator();
     private final AttributionAdapter attributions = new AttributionAdapter();
     private long lives;
     private Crew crew;
     private HandoverDriver handovers;
+    private SiteCourier courier;
     private Observations seen;
     private Optional<LeaderWatch.Subscription> watch = Optional.empty();
     private Optional<DeciderKey> deciderKey = Optional.empty();
@@ -144,8 +148,10 @@ public final class ClusterActor
             TimerScheduler<Message> timers,
             ClusterName name,
             PersistenceId persistenceId,
-            Surroundings surroundings) {
+            Surroundings surroundings,
+            SiteCourier.Clusters others) {
         super(persistenceId, RECOVER_AGAIN);
+        this.others = others;
         this.context = context;
         this.timers = timers;
         this.name = name;
@@ -153,14 +159,22 @@ public final class ClusterActor
         this.clock = new SteadyClock(surroundings.clock(), surroundings.ticker());
         this.seen = Observations.none(clock.instant());
         this.crew = crew();
-        this.handovers = handovers();
+        this.handovers = new HandoverDriver(surroundings.handovers(), inActor());
+        this.courier = new SiteCourier(others, inActor());
     }
 
     /** The behavior of the cluster {@code name}, with its events under {@code persistenceId}. */
     public static Behavior<Message> create(ClusterName name, PersistenceId persistenceId, Surroundings surroundings) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> Behaviors.<Message>supervise(
-                        LooksThroughStash.around(new ClusterActor(context, timers, name, persistenceId, surroundings)))
-                .onFailure(BehindTheJournalException.class, RECOVER_AGAIN)));
+        return create(name, persistenceId, surroundings, SiteCourier.Clusters.NONE);
+    }
+
+    /** The same for one whose other site may be a cluster of this installation. */
+    public static Behavior<Message> create(
+            ClusterName name, PersistenceId persistenceId, Surroundings surroundings, SiteCourier.Clusters others) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> Behaviors.<Message>supervise(LooksThroughStash.around(
+                                new ClusterActor(context, timers, name, persistenceId, surroundings, others)))
+                        .onFailure(BehindTheJournalException.class, RECOVER_AGAIN)));
     }
 
     @Override
@@ -259,7 +273,8 @@ public final class ClusterActor
         seen = Observations.none(clock.instant());
         caughtUpTo = lastSequenceNumber(context);
         crew = crew();
-        handovers = handovers();
+        handovers = new HandoverDriver(surroundings.handovers(), inActor());
+        courier = new SiteCourier(others, inActor());
         askedAt = java.time.Instant.MIN;
         calendar = BackupCalendar.from(clock.instant());
         tick(TICK_EVERY);
@@ -273,10 +288,10 @@ public final class ClusterActor
         return new Crew(context, surroundings, news -> self.tell(new Heard(news, life)));
     }
 
-    private HandoverDriver handovers() {
+    private Consumer<Runnable> inActor() {
         var self = context.getSelf();
         var life = lives;
-        return new HandoverDriver(surroundings.handovers(), step -> self.tell(new EtcdAnswered(step, life)));
+        return step -> self.tell(new EtcdAnswered(step, life));
     }
 
     private void tick(Duration every) {
@@ -472,8 +487,8 @@ public final class ClusterActor
             return Effect().noReply();
         }
         var now = clock.instant();
-        var reaction = handovers
-                .react(state, seen, now, surroundings.ids())
+        var reaction = courier.react(new DecisionContext(state, seen, now, surroundings.ids()))
+                .or(() -> handovers.react(state, seen, now, surroundings.ids()))
                 .orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
         if (reaction.events().isEmpty()) {
             reaction.needs().forEach(need -> fulfil(state, need));
@@ -509,12 +524,9 @@ public final class ClusterActor
             deciderKey.ifPresent(DeciderKey::forget);
             deciderKey = Optional.empty();
         } else if (deciderKey.isEmpty()) {
-            var self = context.getSelf();
-            var life = lives;
             deciderKey = surroundings
                     .deciderKeys()
-                    .map(etcd -> new DeciderKey(
-                            etcd, state, surroundings.ticker(), step -> self.tell(new EtcdAnswered(step, life))));
+                    .map(etcd -> new DeciderKey(etcd, state, surroundings.ticker(), inActor()));
         }
         return deciderKey;
     }

@@ -17,6 +17,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.time.Instant;
@@ -273,14 +274,16 @@ final class DeciderKey {
 
     /** Whether agents may be told of the leader change in {@code state}: etcd has reserved its epoch for it. */
     boolean isReserved(ClusterState state) {
-        if (MajorUpgrade.isOffline(state)) {
+        if (isOffline(state)) {
             // From then on agents decide nothing.
-            return stored.filter(MajorUpgrade::isOffline)
-                    .map(ClusterState::epoch)
-                    .equals(Optional.of(state.epoch()));
+            return stored.filter(DeciderKey::isOffline).map(ClusterState::epoch).equals(Optional.of(state.epoch()));
         }
         return state.change().isEmpty()
                 || DecisionImport.isSameChange(state.change().get(), stored.flatMap(ClusterState::change));
+    }
+
+    private static boolean isOffline(ClusterState state) {
+        return MajorUpgrade.isOffline(state) || SiteSwitch.isOffline(state);
     }
 
     /** Whether etcd has the state after that many events, or a later one. */

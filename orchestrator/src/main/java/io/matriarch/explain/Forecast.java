@@ -145,7 +145,8 @@ final class Forecast {
                 Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER)),
                 Optional.empty(),
                 Optional.empty(),
-                report.storage());
+                report.storage(),
+                Optional.empty());
     }
 
     /**

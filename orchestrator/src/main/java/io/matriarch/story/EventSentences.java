@@ -63,6 +63,9 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -122,6 +125,11 @@ public final class EventSentences {
             case InstanceRebuildStarted e -> rebuild(e.instance(), e.rebuild());
             case InstanceRebuildRefused e -> rebuild(e.instance(), e.rebuild());
             case DiskStageReached e -> e.instance() + ": " + e.step().message();
+            case SiteSwitchAdvanced e -> e.summary();
+            case SiteSwitchEnded e -> e.summary();
+            case SiteRoleChanged e ->
+                "this site is %s in generation %d: %s"
+                        .formatted(e.record().role().word(), e.record().generation(), e.reason());
             case JobStarted e -> IntegritySentences.of(e);
             case BranchOpened e -> IntegritySentences.of(e);
             case JobEnded e -> IntegritySentences.of(e);
@@ -267,6 +275,7 @@ public final class EventSentences {
             case InstanceLost e -> List.of();
             case InstanceHealthChanged e -> List.of();
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
+            case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> List.of();
             case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
             case BranchOpened e -> IntegritySentences.details(e.result());
             case JobEnded e -> IntegritySentences.details(e.result());

@@ -83,6 +83,7 @@ public enum Admission {
             case UPGRADE, ROTATE -> NOT_READY;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, PAUSE, RESUME -> ALLOWED;
             case NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -94,6 +95,7 @@ public enum Admission {
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -107,6 +109,7 @@ public enum Admission {
             case REMOVE_INSTANCE, RESTART_OR_REINIT -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> SUPERSEDES;
         };
     }
 
@@ -118,6 +121,7 @@ public enum Admission {
             case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, FAILOVER, PAUSE -> ALLOWED;
             case RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -129,6 +133,7 @@ public enum Admission {
             case REMOVE_INSTANCE, RESTORE -> there ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME -> ALLOWED;
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -140,6 +145,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME, HANDS_OFF, UPGRADE -> ALLOWED;
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> ALLOWED;
         };
     }
 
@@ -150,6 +156,7 @@ public enum Admission {
             case RESTART_OR_REINIT, BACKUP, JOB, RESTORE, REMOVE_INSTANCE -> there ? BUSY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -160,6 +167,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -170,6 +178,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -180,6 +189,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, PAUSE -> BUSY;
             case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE, UPGRADE -> BUSY;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -190,6 +200,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -199,6 +210,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -209,6 +221,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, RELEASE, SWITCHOVER -> BUSY;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> BUSY;
             case DUE, UPGRADE, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -219,6 +232,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -230,6 +244,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
+            case SITE_SWITCH -> BUSY;
         };
     }
 
@@ -240,6 +255,7 @@ public enum Admission {
             case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER, PAUSE -> NOT_READY;
             case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
+            case SITE_SWITCH -> NOT_READY;
         };
     }
 
@@ -250,6 +266,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER -> NOT_READY;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE -> NOT_READY;
             case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
+            case SITE_SWITCH -> NOT_READY;
         };
     }
 }

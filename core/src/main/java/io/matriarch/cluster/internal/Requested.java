@@ -1,6 +1,7 @@
 package io.matriarch.cluster.internal;
 
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 
@@ -31,7 +32,9 @@ public enum Requested {
     RESTORE,
     /** A check, a drill or a branch. */
     JOB,
-    ROTATE;
+    ROTATE,
+    /** A planned switch of sites. Its later steps wait for the cluster themselves, and count as a {@link #NOTE}. */
+    SITE_SWITCH;
 
     public static Requested of(ClusterCommand command) {
         return switch (command) {
@@ -55,6 +58,10 @@ public enum Requested {
             case ClusterCommand.Restore _ -> RESTORE;
             case ClusterCommand.StartJob _ -> JOB;
             case ClusterCommand.Rotate _ -> ROTATE;
+            case ClusterCommand.Site site ->
+                site.request() instanceof SiteRequest.Demote || site.request() instanceof SiteRequest.Check
+                        ? SITE_SWITCH
+                        : NOTE;
         };
     }
 

@@ -11,6 +11,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Surroundings;
+import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -71,13 +72,22 @@ public final class ShardedClusters implements ClusterGateway {
             Supplier<SortedSet<ClusterName>> journalled,
             Executor blocking) {
         var sharding = ClusterSharding.get(system);
+        var gateway = new CompletableFuture<ShardedClusters>();
+        SiteCourier.Clusters others = (cluster, command, answer) -> {
+            var _ = gateway.thenCompose(ready -> ready.execute(cluster, command))
+                    .thenAccept(answer);
+        };
         sharding.init(Entity.of(
                 CLUSTERS,
                 entity -> ClusterActor.create(
                         new ClusterName(entity.getEntityId()),
                         PersistenceId.of(entity.getEntityTypeKey().name(), entity.getEntityId()),
-                        surroundings)));
-        return new ShardedClusters(sharding, EntityRequests.start(system, surroundings.ticker()), journalled, blocking);
+                        surroundings,
+                        others)));
+        var clusters = new ShardedClusters(
+                sharding, EntityRequests.start(system, surroundings.ticker()), journalled, blocking);
+        gateway.complete(clusters);
+        return clusters;
     }
 
     @Override

@@ -61,6 +61,9 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -116,7 +119,7 @@ public final class EventTags {
             case RevocationStarted e -> FAILOVER;
             case RevocationAbandoned e -> FAILOVER;
             case FailoverStarted e -> FAILOVER;
-            case PromotionStarted e -> FAILOVER;
+            case PromotionStarted _, SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> FAILOVER;
             case FailoverCompleted e -> FAILOVER;
             case LeaderPromoted e -> FAILOVER;
             case FailoverAbandoned e -> FAILOVER;

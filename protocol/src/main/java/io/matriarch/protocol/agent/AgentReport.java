@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.site.SiteReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,8 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostProbe> probe,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NewerConfiguration> newerConfiguration,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StorageReport> storage,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteReport> site) {
 
     /** Without a report on its storage. */
     public AgentReport(
@@ -88,6 +90,7 @@ public record AgentReport(
                 probe,
                 awaitsFirstWrite,
                 newerConfiguration,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -204,7 +207,8 @@ public record AgentReport(
                 probe,
                 awaitsFirstWrite,
                 found,
-                storage);
+                storage,
+                site);
     }
 
     /** What a server suffers from that runs and answers. */
@@ -353,6 +357,7 @@ public record AgentReport(
                 && awaitsFirstWrite.equals(other.awaitsFirstWrite)
                 && newerConfiguration.equals(other.newerConfiguration)
                 && storage.equals(other.storage)
+                && site.map(SiteReport::withoutFigures).equals(other.site.map(SiteReport::withoutFigures))
                 && postgres.saysTheSameAs(other.postgres);
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
@@ -42,6 +43,7 @@ public sealed interface Assignment {
      * @param upstream whom to follow as the leader of a standby cluster: then hold the key, and accept no writes at all
      * @param timeline the least timeline number that a promotion may take; absent where any will do
      * @param history what it had as primary before; an older copy of the data directory is not started
+     * @param site the direction of its pair, which the configuration may bring only later
      */
     record Lead(
             Epoch epoch,
@@ -52,7 +54,8 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<OperationId> restored,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteRecord> site)
             implements Assignment {
 
         /** Without a recorded history. */
@@ -65,7 +68,17 @@ public sealed interface Assignment {
                 Optional<OperationId> restored,
                 Optional<UpstreamSpec> upstream,
                 Optional<Timeline> timeline) {
-            this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, Optional.empty());
+            this(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         /** One whose promotion takes the next timeline number that its server knows to be free. */
@@ -97,12 +110,20 @@ public sealed interface Assignment {
 
         /** The same with data that was restored. */
         public Lead with(Optional<OperationId> restore) {
-            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restore, upstream, timeline, history);
+            return new Lead(
+                    epoch, mayInitialize, system, notBefore, quorum, restore, upstream, timeline, history, site);
         }
 
         /** The same for a primary whose promotion is in the journal. */
         public Lead continuing(Optional<RecordedHistory> recorded) {
-            return new Lead(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, recorded);
+            return new Lead(
+                    epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, recorded, site);
+        }
+
+        /** The same in one of two sites. */
+        public Lead at(Optional<SiteRecord> record) {
+            return new Lead(
+                    epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, history, record);
         }
     }
 

@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
@@ -44,6 +45,7 @@ import java.util.stream.Stream;
  * @param schedules absent if no operation is scheduled
  * @param handover the adoption or release in progress
  * @param majorUpgrade set from the first check of a major upgrade until its cleanup
+ * @param siteSwitch its part in a change of direction between two sites
  */
 public record ClusterState(
         ClusterName name,
@@ -69,7 +71,62 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch) {
+
+    /** One without a switch of sites. */
+    public ClusterState(
+            ClusterName name,
+            Lifecycle lifecycle,
+            ClusterSettings settings,
+            SortedMap<InstanceId, InstanceState> instances,
+            Epoch epoch,
+            Optional<Leadership> leader,
+            Optional<LeadershipChange> change,
+            Optional<Suspicion> suspicion,
+            Optional<Standstill> standstill,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<SystemIdentifier> former,
+            Optional<Removal> removal,
+            StandbySet standbys,
+            Optional<Rollout> rollout,
+            Optional<UpstreamSpec> upstream,
+            Optional<Timeline> spentTimeline,
+            Optional<Boolean> handsOff,
+            Optional<Adoption> adoption,
+            Optional<LogPosition> imported,
+            Optional<PasswordRotation> rotation,
+            Optional<List<Schedule>> schedules,
+            Optional<Handover> handover,
+            Optional<MajorUpgrade> majorUpgrade) {
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                spentTimeline,
+                handsOff,
+                adoption,
+                imported,
+                rotation,
+                schedules,
+                handover,
+                majorUpgrade,
+                Optional.empty());
+    }
 
     /** One without scheduled operations or a major upgrade. */
     public ClusterState(

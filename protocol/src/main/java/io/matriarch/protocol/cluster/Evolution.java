@@ -61,6 +61,9 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -75,6 +78,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.Schedule;
 import java.time.Instant;
@@ -209,6 +213,13 @@ final class Evolution {
             case PasswordsDistributed e -> withRotation(state, rotation -> rotation.switched(e.operation(), e.at()));
             case PasswordRotationCompleted e -> withRotation(state, rotation -> rotation.ended(e.operation()));
             case PasswordRotationAbandoned e -> withRotation(state, rotation -> rotation.ended(e.operation()));
+            case SiteSwitchAdvanced e ->
+                state.but()
+                        .siteSwitch(Optional.of(e.step()))
+                        .epoch(e.step().epoch())
+                        .build();
+            case SiteSwitchEnded _ -> state.but().siteSwitch(Optional.empty()).build();
+            case SiteRoleChanged e -> onSiteRoleChanged(state, e);
             case PromotionStarted e -> onPromotionStarted(state, e);
             case ClusterPaused e ->
                 state.but().paused(true).handsOff(e.handsOff().orElse(false)).build();
@@ -295,6 +306,14 @@ final class Evolution {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));
+    }
+
+    private static ClusterState onSiteRoleChanged(ClusterState state, SiteRoleChanged e) {
+        var settings = SitePair.recording(state.settings(), e.record());
+        return state.but()
+                .settings(settings)
+                .upstream(settings.inside().upstream())
+                .build();
     }
 
     private static ClusterState onInstanceAdded(ClusterState state, InstanceAdded e) {
@@ -394,6 +413,7 @@ final class Evolution {
                 .endChange()
                 .endRollout()
                 .unscheduleAll()
+                .siteSwitch(Optional.empty())
                 .trust()
                 .removal(new Removal(e.operation(), e.deleteData(), e.at()))
                 .build();

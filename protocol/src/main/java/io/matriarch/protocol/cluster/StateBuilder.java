@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -37,6 +38,7 @@ final class StateBuilder {
     private Optional<Rollout> rollout;
     private final List<Schedule> schedules;
     private Optional<MajorUpgrade> majorUpgrade;
+    private Optional<SiteSwitch> siteSwitch;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
@@ -63,6 +65,7 @@ final class StateBuilder {
         rollout = from.rollout();
         schedules = new ArrayList<>(from.scheduled());
         majorUpgrade = from.majorUpgrade();
+        siteSwitch = from.siteSwitch();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
@@ -205,6 +208,11 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder siteSwitch(Optional<SiteSwitch> next) {
+        siteSwitch = next;
+        return this;
+    }
+
     StateBuilder endRollout() {
         rollout = Optional.empty();
         return this;
@@ -288,6 +296,7 @@ final class StateBuilder {
                 rotation,
                 Optional.of(schedules),
                 handover,
-                majorUpgrade);
+                majorUpgrade,
+                siteSwitch);
     }
 }

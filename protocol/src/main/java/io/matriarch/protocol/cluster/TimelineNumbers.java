@@ -3,6 +3,7 @@ package io.matriarch.protocol.cluster;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
@@ -38,6 +39,10 @@ public final class TimelineNumbers {
         var highest = highest(before) + (spendsANumber(before, next) ? 1 : 0);
         if (event instanceof FailoverStarted started && !next.isStandby()) {
             highest = withReported(started, highest, highest - ofLeader(before));
+        }
+        if (event instanceof SiteRoleChanged changed) {
+            highest = Math.max(
+                    highest, changed.spentTimeline().map(Timeline::value).orElse(0));
         }
         var spent = highest > ofLeader(next) ? Optional.of(new Timeline(highest)) : Optional.<Timeline>empty();
         return spent.equals(next.spentTimeline())

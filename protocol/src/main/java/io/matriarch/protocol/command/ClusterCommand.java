@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -20,6 +21,7 @@ public sealed interface ClusterCommand {
     default String word() {
         return switch (this) {
             case Apply c -> "apply";
+            case Site c -> c.request().word();
             case AddInstance c -> "add-instance";
             case RemoveInstance c -> "remove-instance";
             case RemoveCluster c -> "remove";
@@ -156,4 +158,7 @@ public sealed interface ClusterCommand {
      * @param instance where; if absent, a check goes through all members, and a copy is made on a standby that can read the repository
      */
     record StartJob(SideJob.Work work, Optional<InstanceId> instance, boolean dryRun) implements ClusterCommand {}
+
+    /** Change the direction between two sites. */
+    record Site(SiteRequest request, boolean dryRun) implements ClusterCommand {}
 }

@@ -260,6 +260,41 @@ public record NamedSetting<T>(
             "an absolute path",
             NamedSetting::path);
 
+    public static final NamedSetting<String> SITE_PEER = declare(
+            "pg_site_peer",
+            "",
+            "The cluster at the other site, or `none`. By default a cluster is paired with its only undelayed standby cluster in the inventory.",
+            "a cluster name, or none",
+            matching("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?"));
+
+    public static final NamedSetting<List<String>> SITE_HOSTS = declare(
+            "pg_site_hosts",
+            "",
+            "The hosts of that cluster, separated by commas, if it is not in the inventory.",
+            "host names or IP addresses separated by commas, such as 10.20.0.11,10.20.0.12",
+            NamedSetting::hosts);
+
+    public static final NamedSetting<Integer> SITE_PORT = declare(
+            "pg_site_port",
+            "",
+            "The `pg_port` of those hosts, if it differs.",
+            "a port from 1 to 65535",
+            NamedSetting::port);
+
+    public static final NamedSetting<Boolean> SITE_FORWARD = declare(
+            "pg_site_forward",
+            "true",
+            "Whether the standby site of a pair passes clients of its primary service on to the writable site.",
+            "true or false",
+            NamedSetting::flag);
+
+    public static final NamedSetting<String> SITE_RECORD = declare(
+            "site_record",
+            "",
+            "The generation of the pair, and the cluster's role in it.",
+            "a record such as 3,standby",
+            matching(".+"));
+
     public static final NamedSetting<String> SECRETS_REVISION = declare(
             "secrets_revision",
             "",
@@ -283,7 +318,7 @@ public record NamedSetting<T>(
 
     /** False for one that the orchestrator sets, and that an inventory cannot declare. */
     public boolean isInventoryKey() {
-        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES).contains(this);
+        return !List.of(SECRETS_REVISION, MEMBER_NAMES, HOST_NAMES, SITE_RECORD).contains(this);
     }
 
     /** Whether all members have the cluster's value, because each has to know what the others do. */
@@ -305,7 +340,12 @@ public record NamedSetting<T>(
                         ETCD_EXTERNAL,
                         ETCD_USER,
                         REPLICATION_SSLMODE,
-                        UPSTREAM_SLOT)
+                        UPSTREAM_SLOT,
+                        SITE_PEER,
+                        SITE_HOSTS,
+                        SITE_PORT,
+                        SITE_FORWARD,
+                        SITE_RECORD)
                 .contains(this);
     }
 

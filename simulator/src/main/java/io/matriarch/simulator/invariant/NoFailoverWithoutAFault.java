@@ -138,6 +138,7 @@ final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _,
                     ClusterCommand.Reinit _,

@@ -187,6 +187,7 @@ final class Phrases {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _ -> command.word();
         };

@@ -1,0 +1,179 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.site.PeerServer;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteReport;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What this agent knows of the other site, and what that means for its server (docs/sites.md).
+ *
+ * @param hosts by address
+ * @param primary the last answer of the server to stream from; it stays while that site has no primary
+ * @param writable the newest record with which that site was seen to be writable
+ */
+record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Optional<SiteRecord> writable) {
+
+    static final SiteLink NONE = new SiteLink(new TreeMap<>(), Optional.empty(), Optional.empty());
+
+    /** The first logins after a boot can fail for reasons of this host. */
+    private static final int ATTEMPTS = 3;
+
+    /** @param attempts up to {@link #ATTEMPTS}, which an answer reaches at once */
+    record Host(Optional<PeerServer> server, String problem, int attempts) {}
+
+    static void seen(Turn turn, Input.PeerSeen seen) {
+        var pair = SitePair.of(turn.config.settings())
+                .filter(found -> found.hosts().contains(seen.address()));
+        if (pair.isEmpty()) {
+            return;
+        }
+        var link = turn.probe.site();
+        var server = seen.server()
+                .filter(found -> system(turn).map(found.system()::equals).orElse(true));
+        var attempts = seen.server().isPresent() ? ATTEMPTS : Math.min(ATTEMPTS, link.attempts(seen.address()) + 1);
+        var hosts = new TreeMap<>(link.hosts);
+        hosts.put(
+                seen.address().value(),
+                new Host(
+                        server,
+                        seen.server()
+                                .map(other -> "it has the system identifier " + other.system())
+                                .orElse(seen.problem()),
+                        attempts));
+        var primary = server.filter(found -> found.primary() && link.isReplacedBy(found))
+                .or(link::primary)
+                .filter(_ -> !isWritableSite(turn));
+        var writable = Stream.concat(
+                        link.writable.stream(),
+                        server.flatMap(PeerServer::record).filter(record -> record.supersedes(0)).stream())
+                .max(Comparator.comparingLong(SiteRecord::generation));
+        PrimaryProbe.siteChanged(turn, new SiteLink(hosts, primary, writable));
+        if (StandbyLeading.isTo(turn)
+                && !primary.map(PeerServer::address).equals(link.primary.map(PeerServer::address))) {
+            RepairProgress.reset(turn);
+            ServerTasks.abandonFitCheck(turn);
+        }
+    }
+
+    /** What was seen of hosts that are no longer the other site is forgotten. */
+    static void configured(Turn turn, AgentConfig next) {
+        if (!SitePair.of(next.settings())
+                .map(SitePair::hosts)
+                .equals(SitePair.of(turn.config.settings()).map(SitePair::hosts))) {
+            PrimaryProbe.siteChanged(
+                    turn,
+                    SitePair.isIn(next.settings())
+                            ? new SiteLink(NONE.hosts, turn.probe.site().primary, Optional.empty())
+                            : NONE);
+        }
+    }
+
+    private static Optional<SystemIdentifier> system(Turn turn) {
+        return turn.pledge
+                .assignment()
+                .flatMap(goal -> switch (goal) {
+                    case Assignment.Lead lead -> lead.system();
+                    case Assignment.Follow follow -> follow.system();
+                    case Assignment.Detach _, Assignment.Rest _ -> Optional.empty();
+                })
+                .or(() -> turn.server.data().map(DataDirectory.Present::system));
+    }
+
+    /** A leader passes its clients on until it is promoted. */
+    private static boolean isWritableSite(Turn turn) {
+        return turn.isToLead()
+                ? turn.server.seen().isWritable()
+                : turn.config.settings().inside().upstream().isEmpty();
+    }
+
+    /** A replaced primary answers for a while, and following it would rewind this site. Only a restore goes back to a lower timeline. */
+    private boolean isReplacedBy(PeerServer next) {
+        return primary.map(last -> next.timeline().compareTo(last.timeline()) >= 0
+                        || next.address().equals(last.address())
+                        || servers()
+                                .anyMatch(now -> now.address().equals(last.address())
+                                        && !now.primary()
+                                        && now.timeline().equals(next.timeline())))
+                .orElse(true);
+    }
+
+    private int attempts(NodeAddress address) {
+        return Optional.ofNullable(hosts.get(address.value()))
+                .map(Host::attempts)
+                .orElse(0);
+    }
+
+    Stream<PeerServer> servers() {
+        return hosts.values().stream().flatMap(host -> host.server.stream());
+    }
+
+    /** Whether every host of the other site has answered, or has had its chance. */
+    boolean isKnown(AgentConfig config) {
+        return SitePair.of(config.settings()).stream()
+                .flatMap(pair -> pair.hosts().stream())
+                .allMatch(host -> attempts(host) == ATTEMPTS);
+    }
+
+    /** An assignment can arrive before the configuration of the same record, and agents that decide send no configuration. */
+    static SiteRecord record(Pledge pledge, AgentConfig config) {
+        return pledge.assignment()
+                .flatMap(goal -> goal instanceof Assignment.Lead lead ? lead.site() : Optional.empty())
+                .orElseGet(() -> SiteRecord.of(config.settings()));
+    }
+
+    static boolean isSuperseded(Turn turn) {
+        var theirs = turn.probe.site().writable;
+        return theirs.isPresent()
+                && theirs.get().supersedes(record(turn.pledge, turn.config).generation());
+    }
+
+    /** Why no server may be promoted or started as primary here. */
+    static Optional<String> objection(Turn turn) {
+        if (isSuperseded(turn)) {
+            return Optional.of("the other site has been promoted");
+        }
+        return !turn.server.mayWrite() && !turn.probe.site().isKnown(turn.config)
+                ? Optional.of("asking the other site whether it has been promoted")
+                : Optional.empty();
+    }
+
+    /** Where the standby leader streams from; empty while that is open. Until the first switch, {@code pg_upstream} is the fallback. */
+    static Optional<Upstream> upstream(Turn turn, UpstreamSpec declared) {
+        var link = turn.probe.site();
+        return link.primary
+                .flatMap(found ->
+                        SitePair.of(turn.config.settings()).map(pair -> new UpstreamSpec(found.address(), pair.port())))
+                .or(() -> Optional.of(declared)
+                        .filter(_ -> link.isKnown(turn.config)
+                                && record(turn.pledge, turn.config).generation() == 0))
+                .map(StandbyLeading::server);
+    }
+
+    static Optional<SiteReport> report(Turn turn) {
+        var link = turn.probe.site();
+        return !SitePair.isIn(turn.config.settings())
+                ? Optional.empty()
+                : Optional.of(new SiteReport(
+                        SiteRecord.of(turn.config.settings()),
+                        link.servers().toList(),
+                        link.hosts.entrySet().stream()
+                                .filter(host -> host.getValue().server.isEmpty())
+                                .map(host -> "%s: %s".formatted(host.getKey(), host.getValue().problem))
+                                .toList(),
+                        link.primary,
+                        link.writable));
+    }
+}

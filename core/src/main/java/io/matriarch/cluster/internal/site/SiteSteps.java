@@ -1,0 +1,195 @@
+package io.matriarch.cluster.internal.site;
+
+import io.matriarch.cluster.RunningOperations;
+import io.matriarch.failover.FailoverDecision;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.cluster.SharedWal;
+import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.cluster.Zones;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
+import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.site.SiteSwitch.Phase;
+import io.matriarch.protocol.internal.site.SiteToken;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The events of each step. The caller has checked that the step is allowed. */
+record SiteSteps(SiteView view) {
+
+    /** For the failovers that a lost site may have had unseen. A skipped number does no harm; one that is used twice costs a clone. */
+    private static final int UNSEEN_TIMELINES = 10;
+
+    SiteSwitch begun(OperationId operation, Phase phase, boolean coordinated) {
+        return new SiteSwitch(
+                operation, phase, view.now(), coordinated, view.state().epoch(), Optional.empty(), Optional.empty());
+    }
+
+    ClusterEvent advance(SiteSwitch running, Phase phase, String summary) {
+        var epoch = phase == Phase.STOPPING
+                ? view.context().seen().nextAfter(view.state().epoch())
+                : view.state().epoch();
+        return new SiteSwitchAdvanced(running.next(phase, epoch, view.now()), summary, view.now());
+    }
+
+    ClusterEvent completed(SiteSwitch running, String summary) {
+        return new SiteSwitchEnded(running.operation(), true, summary, view.now());
+    }
+
+    ClusterEvent aborted(SiteSwitch running, String why) {
+        return new SiteSwitchEnded(running.operation(), false, "the site switch was aborted: " + why, view.now());
+    }
+
+    ClusterEvent role(SiteRecord record, String reason) {
+        return new SiteRoleChanged(record, Optional.empty(), reason, view.now());
+    }
+
+    List<ClusterEvent> demote(SiteSwitch running, Timeline timeline, Lsn end) {
+        var token = new SiteToken(
+                running.operation(),
+                view.nextGeneration(),
+                view.pair().orElseThrow().peer(),
+                view.state().system().orElseThrow(),
+                timeline,
+                end,
+                view.highestTimeline());
+        return List.of(
+                role(
+                        new SiteRecord(token.generation(), SiteRole.DEMOTED, Optional.of(token)),
+                        "%s has stopped at %s on timeline %s".formatted(view.leader(), end, timeline)),
+                advance(running.with(Optional.of(token)), Phase.DEMOTED, "issued the token " + token.text()),
+                asStandbyLeader());
+    }
+
+    List<ClusterEvent> fence(SiteRecord theirs) {
+        var why = "%s has been promoted".formatted(view.peer());
+        var events = new ArrayList<>(RunningOperations.endOfWrites(view.context(), why));
+        view.state().siteSwitch().ifPresent(running -> events.add(aborted(running, why)));
+        events.add(role(
+                SiteRecord.of(theirs.generation(), SiteRole.FENCED),
+                "%s; `matriarch site rejoin %s` makes this cluster its standby"
+                        .formatted(why, view.state().name())));
+        events.add(asStandbyLeader());
+        return events;
+    }
+
+    private ClusterEvent asStandbyLeader() {
+        return leaderChange(view.leader(), "it becomes the standby leader", Optional.empty());
+    }
+
+    List<ClusterEvent> refuse(SiteToken token, String why) {
+        return Stream.concat(
+                        Stream.of(role(token.refusal(), "it refuses the token of generation " + token.generation())),
+                        SiteSwitch.in(view.state(), Phase.CATCHING_UP)
+                                .filter(running -> running.token().orElseThrow().generation() <= token.generation())
+                                .map(running -> aborted(running, why))
+                                .stream())
+                .toList();
+    }
+
+    ClusterEvent resume(SiteSwitch running, String why) {
+        return advance(running.aborted(why), Phase.CATCHING_UP, why + ", so this site becomes writable again");
+    }
+
+    ClusterEvent withdraw(SiteSwitch running, String why) {
+        return advance(
+                running.aborted(why),
+                Phase.WITHDRAWING,
+                "asking %s to refuse the token: %s".formatted(view.peer(), why));
+    }
+
+    List<ClusterEvent> rejoin(SiteSwitch running, String why) {
+        return List.of(
+                role(SiteRecord.of(view.superseding().orElse(view.record()).generation(), SiteRole.STANDBY), why),
+                advance(running, Phase.REJOINING, "waiting for the members to stream"));
+    }
+
+    List<ClusterEvent> promote(SiteSwitch running, SiteToken token) {
+        var generation =
+                view.record().role() == SiteRole.DEMOTED ? token.refusal().generation() : token.generation();
+        var complete = view.context().members(id -> !id.equals(view.leader()) && view.hasReceived(id, token));
+        return List.of(
+                new SiteRoleChanged(
+                        SiteRecord.of(generation, SiteRole.WRITABLE),
+                        Optional.of(Collections.max(List.of(token.highestTimeline(), view.highestTimeline()))),
+                        "%s has replayed all WAL up to %s".formatted(view.leader(), token.end()),
+                        view.now()),
+                advance(running, Phase.PROMOTING, "promoting " + view.leader()),
+                leaderChange(view.leader(), "this site becomes writable", synchronous(view.leader(), complete))
+                        .having(Optional.of(
+                                new SharedWal(view.state().epoch(), token.timeline(), token.end()).with(complete)))
+                        .losing(PossibleLoss.NONE));
+    }
+
+    List<ClusterEvent> promoteByForce(SiteSwitch running) {
+        var status = new SiteLag(view);
+        var highest = running.token()
+                .map(SiteToken::highestTimeline)
+                .map(Timeline::value)
+                .orElse(0);
+        return List.of(
+                new SiteRoleChanged(
+                        SiteRecord.of(
+                                Math.max(
+                                        view.nextGeneration(),
+                                        running.token()
+                                                .map(SiteToken::generation)
+                                                .orElse(0L)),
+                                SiteRole.WRITABLE),
+                        Optional.of(new Timeline(
+                                Math.max(highest, view.highestTimeline().value()) + UNSEEN_TIMELINES)),
+                        "an operator forced it, which loses " + status.possibleLoss(),
+                        view.now()),
+                advance(
+                        running.with(Optional.empty()),
+                        Phase.PROMOTING,
+                        "promoting %s without a token".formatted(view.leader())),
+                leaderChange(
+                                view.leader(),
+                                "an operator forced this site to become writable",
+                                synchronous(view.leader(), view.context().members(view::streams)))
+                        .losing(new PossibleLoss(status.missingBytes(), Optional.empty())));
+    }
+
+    /** In quorum mode: of the standbys that are {@code there}, or else all that could come, so that commits wait for the first. */
+    Optional<StandbySet> synchronous(InstanceId primary, List<InstanceId> there) {
+        var state = view.state();
+        var all = state.instances().values().stream()
+                .filter(member -> !member.id().equals(primary)
+                        && member.spec().mayAcknowledge()
+                        && member.membership() != Membership.EXPECTED)
+                .map(InstanceState::id)
+                .toList();
+        var direct = all.stream()
+                .filter(there::contains)
+                .filter(id -> state.instance(id)
+                        .orElseThrow()
+                        .spec()
+                        .patroni()
+                        .replicatefrom()
+                        .filter(relay -> !relay.equals(primary))
+                        .isEmpty())
+                .toList();
+        return Optional.of(Zones.of(state).restrict(primary, state.standbysOf(direct.isEmpty() ? all : direct)))
+                .filter(_ -> state.settings().rpoBytes() == 0);
+    }
+
+    FailoverStarted leaderChange(InstanceId to, String reason, Optional<StandbySet> standbys) {
+        return new FailoverDecision(view.state(), view.context().seen(), view.now())
+                .ofSite(view.context().ids().next(), to, reason, standbys);
+    }
+}

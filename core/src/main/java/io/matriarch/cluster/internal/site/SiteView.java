@@ -1,0 +1,189 @@
+package io.matriarch.cluster.internal.site;
+
+import io.matriarch.cluster.Streaming;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.failover.LeaderCondition;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.PeerServer;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteReport;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.internal.site.SiteToken;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** One cluster of a pair, and the other as the reachable agents see it. */
+record SiteView(DecisionContext context) {
+
+    ClusterState state() {
+        return context.state();
+    }
+
+    Instant now() {
+        return context.now();
+    }
+
+    SiteRecord record() {
+        return SiteRecord.of(state().settings());
+    }
+
+    Optional<SitePair> pair() {
+        return SitePair.of(state().settings());
+    }
+
+    /** For messages. */
+    String peer() {
+        return pair().map(SitePair::peer)
+                .filter(name -> !name.equals(state().name()))
+                .map(ClusterName::value)
+                .orElse("the other site");
+    }
+
+    InstanceId leader() {
+        return state().leader().orElseThrow().instance();
+    }
+
+    Optional<AgentReport> report(InstanceId id) {
+        return context.seen().node(id).word();
+    }
+
+    Optional<PostgresReport> server(InstanceId id) {
+        return report(id).map(AgentReport::postgres);
+    }
+
+    Stream<SiteReport> reports() {
+        return state().instances().keySet().stream().flatMap(id -> report(id).flatMap(AgentReport::site).stream());
+    }
+
+    /** With one entry for each agent that reaches a server. */
+    Stream<PeerServer> peerServers() {
+        return reports().flatMap(report -> report.servers().stream());
+    }
+
+    Optional<PeerServer> peerPrimary() {
+        return peerServers().filter(PeerServer::primary).max(Comparator.comparing(PeerServer::timeline));
+    }
+
+    /** Within a generation, a site's role only moves on towards standby. */
+    Optional<SiteRecord> peerRecord() {
+        return peerServers()
+                .flatMap(server -> server.record().stream())
+                .max(Comparator.comparingLong(SiteRecord::generation)
+                        .thenComparing(record -> record.role() == SiteRole.STANDBY));
+    }
+
+    /** The record by which the other site is writable instead of this one. */
+    Optional<SiteRecord> superseding() {
+        return reports()
+                .flatMap(report -> report.writable().stream())
+                .filter(theirs -> theirs.supersedes(record().generation()))
+                .max(Comparator.comparingLong(SiteRecord::generation));
+    }
+
+    long nextGeneration() {
+        return 1
+                + Stream.of(Optional.of(record()), peerRecord(), superseding())
+                        .flatMap(Optional::stream)
+                        .mapToLong(SiteRecord::generation)
+                        .max()
+                        .orElseThrow();
+    }
+
+    /** Of the journal and of every server that was seen, at either site. */
+    Timeline highestTimeline() {
+        return Stream.of(
+                        state().leader().map(Leadership::timeline).stream(),
+                        state().spentTimeline().stream(),
+                        state().instances().keySet().stream()
+                                .flatMap(id -> server(id).flatMap(PostgresReport::timeline).stream()),
+                        Stream.concat(peerServers(), lastPrimaries()).map(PeerServer::timeline))
+                .flatMap(all -> all)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    Stream<PeerServer> lastPrimaries() {
+        return reports().flatMap(report -> report.lastPrimary().stream());
+    }
+
+    /** Whether the leader is healthy in the current epoch, and etcd could give it the next. */
+    boolean isSteady() {
+        return state().change().isEmpty()
+                && state().suspicion().isEmpty()
+                && !(context.seen().key() instanceof LeaderKey.Unknown)
+                && report(leader())
+                        .filter(report -> LeaderCondition.leads(state(), report)
+                                && report.heldEpoch().equals(Optional.of(state().epoch())))
+                        .isPresent();
+    }
+
+    /** Whether the standby leader streams on the timeline of the other site's primary. */
+    boolean follows() {
+        return server(leader())
+                .filter(server -> server.upstream()
+                        .filter(PostgresReport.Upstream::streaming)
+                        .isPresent())
+                .flatMap(PostgresReport::timeline)
+                .filter(own -> peerPrimary()
+                        .filter(primary -> !primary.timeline().equals(own))
+                        .isEmpty())
+                .isPresent();
+    }
+
+    /** The other site in the primary's {@code pg_stat_replication}. */
+    Optional<PostgresReport.StandbyLink> link() {
+        return server(leader()).stream()
+                .flatMap(server -> server.standbys().stream())
+                .filter(link -> StandbyName.isOf(SitePair.LINK, link.applicationName())
+                        && link.state().equals("streaming"))
+                .findFirst();
+    }
+
+    /** The standbys that a failover could promote. */
+    List<InstanceId> candidates() {
+        return state().instances().values().stream()
+                .filter(member -> !state().isLedBy(member.id())
+                        && member.spec().mayLead()
+                        && member.membership() == Membership.JOINED
+                        && member.task().isEmpty())
+                .map(InstanceState::id)
+                .toList();
+    }
+
+    boolean streams(InstanceId id) {
+        return Streaming.isConfirmed(state(), context.seen(), id);
+    }
+
+    boolean hasReceived(InstanceId id, SiteToken token) {
+        return hasReached(id, token, PostgresReport::position);
+    }
+
+    boolean hasReplayed(InstanceId id, SiteToken token) {
+        return hasReached(id, token, PostgresReport::replayed);
+    }
+
+    private boolean hasReached(InstanceId id, SiteToken token, Function<PostgresReport, Optional<Lsn>> position) {
+        return server(id)
+                .filter(server -> server.system().equals(Optional.of(token.system()))
+                        && server.timeline().equals(Optional.of(token.timeline())))
+                .flatMap(position)
+                .filter(reached -> reached.isAtLeast(token.end()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,38 @@
+package io.matriarch.protocol.internal.site;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an agent knows of the pair.
+ *
+ * @param own the record in its configuration
+ * @param servers those of the other site that answer, with this cluster's system identifier
+ * @param problems one for each of the others
+ * @param lastPrimary the last answer of a primary there
+ * @param writable the newest record with which the other site was seen to be writable
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record SiteReport(
+        SiteRecord own,
+        List<PeerServer> servers,
+        List<String> problems,
+        Optional<PeerServer> lastPrimary,
+        Optional<SiteRecord> writable) {
+
+    public SiteReport {
+        servers = List.copyOf(servers);
+        problems = List.copyOf(problems);
+    }
+
+    /** The same without what changes all the time. */
+    public SiteReport withoutFigures() {
+        return new SiteReport(
+                own,
+                servers.stream().map(PeerServer::withoutFigures).toList(),
+                problems,
+                lastPrimary.map(PeerServer::withoutFigures),
+                writable);
+    }
+}
