@@ -2,6 +2,8 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.SiteProbe;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
@@ -21,6 +23,7 @@ import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -116,12 +119,12 @@ final class AgentProcess {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
-                var logins = new LoginWatch(
+                var logins = new LoginWatch(home(), ticker, around.troubles(), inputs::add);
+                var site = new SiteProbe(
+                        home(),
                         config,
-                        Objects.requireNonNull(walDirectory.getParent()),
                         ticker,
-                        around.troubles(),
-                        inputs::add);
+                        (host, peer, problem) -> inputs.add(new Input.PeerSeen(host, peer, problem)));
                 var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
                 var control = ControlServer.start(socket, welcome(), input -> {
                     configureAhead(input, port);
@@ -156,6 +159,7 @@ final class AgentProcess {
                         around.consider(state, ticker.nanos());
                         upgrades.consider(state);
                         logins.consider(state);
+                        site.consider(state.config(), new SiteClients(state).awaitsPrimary());
                         integrity.ifPresent(link -> link.consider(state));
                     },
                     own -> decider.ifPresent(thread -> thread.reported(own)));
@@ -173,6 +177,17 @@ final class AgentProcess {
             backups.integrity().ifPresent(IntegrityWork::stop);
             files.withdraw(socket);
         }
+    }
+
+    private Home home() {
+        var usual = Home.below(Path.of(config.baseDirectory()), config.instance(), List.of());
+        return new Home(
+                usual.directory(),
+                Objects.requireNonNull(walDirectory.getParent()),
+                usual.sockets(),
+                usual.logs(),
+                usual.quarantine(),
+                List.of());
     }
 
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {

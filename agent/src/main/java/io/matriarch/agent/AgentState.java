@@ -219,7 +219,8 @@ public record AgentState(
      * @param before what that was a moment ago
      */
     Optional<Long> lastLed(Optional<Long> before, long nowNanos) {
-        if (holdsClients() && leader().equals(Optional.of(config.instance()))) {
+        if (new SiteClients(this).areAccepted(nowNanos)
+                || (holdsClients() && leader().equals(Optional.of(config.instance())))) {
             return Optional.of(nowNanos);
         }
         if (leader().isEmpty()) {

@@ -38,9 +38,15 @@ record Around(
         callbacks.consider(state);
         state.server().seen().supplies().space().ifPresent(disks -> sidecars.considerReadOnly(disks.refusesWrites()));
         etcd.consider(config.settings(), state.pledge().isToLead());
-        if (sidecars.hasBegun() || !mayFindItselfLeading(state)) {
+        var clients = new SiteClients(state);
+        if (sidecars.hasBegun() || !(mayFindItselfLeading(state) || clients.areUndecided())) {
             sidecars.consider(new Situation(
-                    config, state.leader(), state.isBetweenLeaders(), state.serverAwayAt(nowNanos), state.isToRest()));
+                    config,
+                    state.leader(),
+                    state.isBetweenLeaders() || clients.areHeld(),
+                    state.serverAwayAt(nowNanos),
+                    state.isToRest(),
+                    clients.target()));
         }
         config.settings()
                 .around()
@@ -51,7 +57,8 @@ record Around(
                                 config.lease(),
                                 config.settings().rpoBytes() == 0,
                                 state.lastReport()
-                                        .filter(AgentReport::servesWrites)
+                                        .filter(report ->
+                                                report.servesWrites() || clients.needsVirtualIp(spec.address()))
                                         .flatMap(AgentReport::heldEpoch))),
                         address::withdraw);
     }

@@ -3,12 +3,9 @@ package io.matriarch.agent;
 import io.matriarch.agent.login.internal.LoginProbe;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.sidecar.Troubles;
-import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Connects the {@link LoginProbe} to the agent's loop. */
@@ -17,9 +14,7 @@ final class LoginWatch implements AutoCloseable {
     private final LoginProbe probe;
     private final Thread thread;
 
-    LoginWatch(AgentConfig config, Path data, Ticker ticker, Troubles troubles, Consumer<Input> inputs) {
-        var usual = Home.below(Path.of(config.baseDirectory()), config.instance(), List.of());
-        var home = new Home(usual.directory(), data, usual.sockets(), usual.logs(), usual.quarantine(), List.of());
+    LoginWatch(Home home, Ticker ticker, Troubles troubles, Consumer<Input> inputs) {
         probe = new LoginProbe(home, ticker, troubles::tell);
         thread = Thread.ofVirtual()
                 .name("login probe")

@@ -9,6 +9,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Schedule;
@@ -41,6 +42,12 @@ public final class RestRequests {
             case RestRequest.Reinitialize() -> new Step.Execute(new ClusterCommand.Reinit(agent));
             case RestRequest.SetPause(var paused) ->
                 new Step.Execute(paused ? new ClusterCommand.Pause() : new ClusterCommand.Resume());
+            case RestRequest.SetStandby(var standby) ->
+                new Step.Execute(new ClusterCommand.Site(
+                        standby
+                                ? new SiteRequest.Demote(false, false)
+                                : new SiteRequest.Promote(Optional.empty(), SiteRequest.Force.IF_UNREACHABLE),
+                        false));
             case RestRequest.CancelSwitchover() -> cancel(switchover(state.scheduled()));
             case RestRequest.CancelRestart() -> cancel(restart(state.scheduled(), agent));
             case RestRequest.Progress(var operation) ->

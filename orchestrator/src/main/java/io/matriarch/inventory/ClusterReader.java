@@ -73,7 +73,7 @@ final class ClusterReader {
         var clusters = new TreeMap<ClusterName, DeclaredCluster>();
         members.forEach((name, identities) ->
                 cluster(name, identities).ifPresent(it -> clusters.put(it.spec().name(), it)));
-        return UpstreamReader.admitted(clusters);
+        return SitePairs.joined(UpstreamReader.admitted(clusters), reader.findings());
     }
 
     private void refuseToBeAlone(HostVariables host, NodeAddress address) {

@@ -200,6 +200,7 @@ final class HostAddresses {
         return Stream.of(
                         single,
                         rules,
+                        settings.value(NamedSetting.SITE_HOSTS).orElse(List.of()).stream(),
                         etcd,
                         around.services().stream().flatMap(service -> service.address().stream()),
                         around.listen().stream().flatMap(listen -> listen.addresses().stream()))

@@ -35,6 +35,8 @@ public record Inventory(
 
     /** With the defaults that depend on whether a cluster is among {@code current}. */
     public Inventory withDefaults(Map<ClusterName, ClusterState> current) {
-        return DiskDefaults.decided(TlsDefaults.decided(UnsaidBackups.decided(this, current), current), current);
+        return DiskDefaults.decided(
+                TlsDefaults.decided(UnsaidBackups.decided(SitePairs.inForce(this, current), current), current),
+                current);
     }
 }

@@ -87,8 +87,7 @@ final class UpstreamReader {
         return copy.with(settings.withInterior(settings.inside().streamingAs(role)));
     }
 
-    private static Optional<ClusterSpec> owner(
-            UpstreamSpec upstream, SortedMap<ClusterName, DeclaredCluster> clusters) {
+    static Optional<ClusterSpec> owner(UpstreamSpec upstream, SortedMap<ClusterName, DeclaredCluster> clusters) {
         return clusters.values().stream()
                 .map(DeclaredCluster::spec)
                 .filter(spec -> spec.instances().stream()

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The parsers of keys with a single value. */
 final class ValueParsers {
@@ -97,6 +98,15 @@ final class ValueParsers {
     private static Optional<String> named(TypedReader reader, NamedSetting<?> setting, Value value) {
         if (value.node() instanceof YamlNode.Scalar scalar
                 && setting.parser().apply(scalar.text()).isPresent()) {
+            if (setting.equals(NamedSetting.SITE_HOSTS)) {
+                return NamedSetting.SITE_HOSTS
+                        .parser()
+                        .apply(scalar.text())
+                        .map(hosts -> hosts.stream()
+                                .map(host -> reader.addresses().resolved(value, host, setting.rule()))
+                                .distinct()
+                                .collect(Collectors.joining(",")));
+            }
             return Optional.of(scalar.text());
         }
         if (!KnownKeys.mayBeForOthers(setting.key())) {

@@ -4,8 +4,10 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,7 +88,7 @@ public record AccessRules(
                 settings.members(),
                 osUser,
                 settings.cluster().inside().replicationRole(),
-                settings.cluster().inside().access().orElse(AccessSpec.NONE),
+                withOtherSite(settings.cluster()),
                 Standing.of(self, primary),
                 settings.members().stream()
                         .filter(member -> settings.cluster()
@@ -96,6 +99,23 @@ public record AccessRules(
                                         .isPresent())
                         .map(Member::address)
                         .toList());
+    }
+
+    private static AccessSpec withOtherSite(ClusterSettings cluster) {
+        var declared = cluster.inside().access().orElse(AccessSpec.NONE);
+        var lines = ofOtherSite(
+                cluster, "replication,all", cluster.inside().replicationRole().value());
+        return lines.isEmpty()
+                ? declared
+                : declared.and(new AccessRule("The other site.", AccessRule.Scope.EVERYWHERE, lines));
+    }
+
+    private static List<AccessRule.Line> ofOtherSite(ClusterSettings cluster, String databases, String users) {
+        var type = cluster.value(NamedSetting.UPSTREAM_SSLMODE).orElseThrow().isEncrypted() ? "hostssl" : "host";
+        return SitePair.of(cluster).stream()
+                .flatMap(pair -> pair.hosts().stream())
+                .map(host -> new AccessRule.Line(type, databases, users, Optional.of(single(host)), "scram-sha-256"))
+                .toList();
     }
 
     /** The same without what somebody declared. */
@@ -220,6 +240,9 @@ public record AccessRules(
                 .filter(access::holds)
                 .flatMap(one -> one.lines().stream())
                 .forEach(line -> rules.addAll(access.rules(line)));
+        if (config.settings().value(NamedSetting.SITE_FORWARD).orElseThrow()) {
+            ofOtherSite(config.settings(), "all", "all").forEach(line -> rules.addAll(access.rules(line)));
+        }
         if (!declared.exhaustive()) {
             PrivateNetworks.ALL.forEach(network -> rules.add(rule("host", "all", "all", network, "scram-sha-256")));
         }

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +57,11 @@ record BackrestConfiguration(
         lines.add("pg1-port=" + settings.cluster().port());
         lines.add("pg1-socket-path=" + sockets);
         lines.add("pg1-user=" + Configuration.SUPERUSER);
+        SitePair.of(settings.cluster())
+                .map(SitePair::peer)
+                .filter(peer -> !peer.equals(settings.instance().cluster()))
+                .ifPresent(peer ->
+                        lines.add("\n[%s]\npg1-path=%s".formatted(peer, InheritedConfiguration.spelledData(home))));
         return String.join("\n", lines) + "\n";
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What pgBackRest has to know of a server, as a function of its settings. Its own places are below the instance's directory, so that
@@ -139,8 +142,21 @@ record BackrestFiles(Home home) {
      * recovery would follow the newest.
      */
     String restoreCommand(ServerSettings settings) {
-        return "case %%f in *.history) exit 1;; esac; command -v %s >/dev/null && %s --config=%s --stanza=%s archive-get %%f \"%%p\" || exit 1"
-                .formatted(PROGRAM, PROGRAM, quoted(configuration()), stanza(settings));
+        var get = stanzas(settings).stream()
+                .map(stanza -> "%s --config=%s --stanza=%s archive-get %%f \"%%p\""
+                        .formatted(PROGRAM, quoted(configuration()), stanza))
+                .collect(Collectors.joining(" || "));
+        return "case %%f in *.history) exit 1;; esac; command -v %s >/dev/null && %s || exit 1".formatted(PROGRAM, get);
+    }
+
+    /** Where WAL may be archived: two sites that share a repository each archive what they have written. */
+    static List<ClusterName> stanzas(ServerSettings settings) {
+        var own = settings.instance().cluster();
+        var both = Stream.of(
+                        own, SitePair.of(settings.cluster()).map(SitePair::peer).orElse(own))
+                .distinct()
+                .toList();
+        return settings.cluster().inside().upstream().isPresent() ? both.reversed() : both;
     }
 
     private static String quoted(Path path) {

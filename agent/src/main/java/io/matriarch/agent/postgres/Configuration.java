@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.FixedParameters;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -374,6 +375,7 @@ record Configuration(
     private Map<String, String> decided() {
         var values = new TreeMap<String, String>();
         values.putAll(tls().mark());
+        SiteAdvert.of(settings).ifPresent(advert -> values.put(SiteAdvert.PARAMETER, advert.text()));
         values.put("cluster_name", settings.instance().value());
         values.put(
                 "listen_addresses",
@@ -444,8 +446,17 @@ record Configuration(
                 }
                 values.put(
                         "primary_conninfo",
-                        connection(upstream, StandbyName.of(settings.instance(), upstream.epoch())) + " dbname=postgres"
+                        connection(
+                                        upstream,
+                                        StandbyName.of(
+                                                settings.isOtherSite(upstream) ? SitePair.LINK : settings.instance(),
+                                                upstream.epoch()))
+                                + " dbname=postgres"
                                 + (upstream.onlyAsPrimary() ? " target_session_attrs=primary" : ""));
+                if (settings.isOtherSite(upstream)) {
+                    // Without a slot, the feedback for copies of logical slots would hold back vacuum in all tables.
+                    values.put("wal_receiver_create_temp_slot", "on");
+                }
                 if (settings.isMember(upstream)) {
                     values.put("primary_slot_name", settings.instance().slotName());
                 } else {

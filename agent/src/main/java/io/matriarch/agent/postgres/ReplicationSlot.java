@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.site.SitePair;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -71,7 +72,8 @@ record ReplicationSlot(
 
     static boolean isOfAMember(String name, ClusterName cluster) {
         var prefix = cluster.value().toLowerCase(Locale.ROOT).replace('-', '_') + "_";
-        return name.startsWith(prefix) && name.substring(prefix.length()).matches("\\d+");
+        return name.equals(SitePair.SLOT)
+                || (name.startsWith(prefix) && name.substring(prefix.length()).matches("\\d+"));
     }
 
     static boolean isOfAUser(String name, ClusterName cluster) {

@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.Collections;
@@ -108,6 +109,10 @@ public record ServerSettings(
 
     boolean isNostream() {
         return Member.isNostream(instance, members);
+    }
+
+    boolean isOtherSite(Upstream server) {
+        return !isMember(server) && SitePair.isIn(cluster);
     }
 
     /** Whether that is a member of the cluster. Elsewhere nothing is left behind, such as a slot that keeps WAL for ever. */

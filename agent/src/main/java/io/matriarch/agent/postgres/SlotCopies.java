@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -32,6 +33,10 @@ final class SlotCopies implements AutoCloseable {
     private static final Duration ADVANCE = Duration.ofMinutes(10);
     private static final int MOST_STATE_BYTES = 4_096;
 
+    private static final String SITE_FEEDBACK = """
+            SELECT slot_name FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
+            WHERE application_name = '%s' AND catalog_xmin IS NOT NULL""".formatted(SitePair.LINK);
+
     /** SQLSTATEs of a copy whose WAL is gone, or that was invalidated. */
     private static final List<String> UNUSABLE = List.of("58P01", "55000");
 
@@ -53,6 +58,7 @@ final class SlotCopies implements AutoCloseable {
     private final Ticker ticker;
     private final Sql source;
     private final Sql local;
+    private final boolean fromOtherSite;
     private final FailoverSlots failoverSlots;
 
     /** By slot: where the original was when the feedback of its copy had arrived. All catalog rows that are needed from there on are kept. */
@@ -65,6 +71,7 @@ final class SlotCopies implements AutoCloseable {
         this.home = home;
         this.settings = settings;
         this.ledger = ledger;
+        fromOtherSite = settings.isOtherSite(upstream);
         this.ticker = ticker;
         failoverSlots = new FailoverSlots(ticker);
         source = new Sql(() -> Sql.Target.replicator(home, settings, upstream), ticker);
@@ -104,10 +111,7 @@ final class SlotCopies implements AutoCloseable {
         if (managed) {
             warnings.addAll(dropLeftovers(here, originals));
         }
-        var feedback = Optional.ofNullable(all.get(settings.instance().slotName()))
-                        .filter(ReplicationSlot::holdsCatalog)
-                        .isPresent()
-                && feedbackDue.hasPassed();
+        var feedback = holdsCatalog(all) && feedbackDue.hasPassed();
         var fetched = new TreeMap<String, byte[]>();
         var ready = new ArrayList<String>();
         var unready = new TreeMap<String, String>();
@@ -122,7 +126,29 @@ final class SlotCopies implements AutoCloseable {
     }
 
     private boolean isOfAUser(String name) {
-        return ReplicationSlot.isOfAUser(name, settings.instance().cluster());
+        return ReplicationSlot.isOfAUser(name, settings.instance().cluster())
+                && !(fromOtherSite
+                        && SitePair.of(settings.cluster())
+                                .filter(pair -> ReplicationSlot.isOfAMember(name, pair.peer()))
+                                .isPresent())
+                && !(fromOtherSite
+                        && settings.cluster()
+                                .declared(NamedSetting.UPSTREAM_SLOT)
+                                .equals(Optional.of(name)));
+    }
+
+    /** Whether this standby's feedback retains catalog rows on its upstream. */
+    private boolean holdsCatalog(SortedMap<String, ReplicationSlot> ofUpstream) {
+        return fromOtherSite
+                ? source.ask(
+                                ANSWER,
+                                connection ->
+                                        !Sql.values(connection, SITE_FEEDBACK).isEmpty())
+                        .toOptional()
+                        .orElse(false)
+                : Optional.ofNullable(ofUpstream.get(settings.instance().slotName()))
+                        .filter(ReplicationSlot::holdsCatalog)
+                        .isPresent();
     }
 
     /** Warnings about the slots that PostgreSQL no longer synchronizes. It does so only from a primary. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.io.IOException;
@@ -162,6 +163,7 @@ final class UpgradeRehearsal {
                 SELECT slot_name, CASE WHEN slot_type = 'physical' THEN 'physical' WHEN active THEN 'logical' ELSE 'idle' END
                 FROM pg_catalog.pg_replication_slots WHERE NOT temporary""");
         settings.members().forEach(member -> slots.remove(member.instance().slotName()));
+        slots.remove(SitePair.SLOT);
         var lost = new ArrayList<String>();
         for (var slot : slots.entrySet()) {
             if (slot.getValue().equals("physical")) {

@@ -145,9 +145,9 @@ final class UserSlots implements AutoCloseable {
     private void round(ServerSettings settings) {
         Source used = null;
         try {
-            // The slots of a standby cluster's upstream are another cluster's.
+            // The slots of a standby cluster's upstream are another cluster's, unless the two can change places.
             if (installation.configuredRole() instanceof StartAs.Standby(var upstream, var _)
-                    && settings.isMember(upstream)) {
+                    && (settings.isMember(upstream) || settings.isOtherSite(upstream))) {
                 var from = sourceFor(upstream, settings);
                 used = from;
                 from.copies().round(keepsCopies(settings)).ifPresent(round -> took(from, round));

@@ -162,6 +162,7 @@ public final class WriteApi {
                         paused,
                         Answer.json(Answer.OK, paused ? settings : settings.without("pause")));
             }
+            case RestRequest.SetStandby _ -> Answer.json(Answer.OK, PatroniKeys.settings(config));
             case RestRequest.CancelSwitchover() ->
                 isDone
                         ? onceShown(

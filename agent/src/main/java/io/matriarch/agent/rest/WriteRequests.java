@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.ServerVersion;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads the write requests of Patroni's REST API. A field that would not be obeyed is refused.
@@ -30,6 +33,7 @@ final class WriteRequests {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
+    private static final String STANDBY_CLUSTER = "standby_cluster";
     private static final String USE_APPLY =
             "only pause can be changed here; change the inventory and run `matriarch apply`";
 
@@ -58,7 +62,7 @@ final class WriteRequests {
             case "POST /reload" ->
                 fields.bare(new RestRequest.Maintain(new Maintenance.Reload(self), Optional.empty()));
             case "POST /reinitialize" -> fields.reinitialize();
-            case "PATCH /config" -> fields.pause();
+            case "PATCH /config" -> fields.body.has(STANDBY_CLUSTER) ? fields.standbyCluster() : fields.pause();
             case "PUT /config" -> throw new Invalid(USE_APPLY);
             case "DELETE /switchover" -> fields.bare(new RestRequest.CancelSwitchover());
             case "DELETE /restart" -> fields.bare(new RestRequest.CancelRestart());
@@ -148,6 +152,28 @@ final class WriteRequests {
             throw new Invalid(USE_APPLY);
         }
         return new RestRequest.SetPause(flag("pause"));
+    }
+
+    /** A standby site follows the primary among {@code pg_site_hosts}, so the host only has to be one of them. */
+    private RestRequest standbyCluster() throws Invalid {
+        allow(STANDBY_CLUSTER);
+        var wanted = body.get(STANDBY_CLUSTER);
+        if (wanted.isNull()) {
+            return new RestRequest.SetStandby(false);
+        }
+        new WriteRequests(wanted, config).allow("host", "port");
+        var pair = SitePair.of(config.settings())
+                .orElseThrow(() -> new Invalid("declare the other site first, with pg_site_peer and pg_site_hosts"));
+        var names = pair.hosts().stream()
+                .flatMap(host ->
+                        Stream.concat(Stream.of(host.value()), HostNames.of(config.settings()).namesOf(host).stream()))
+                .toList();
+        if (!names.containsAll(List.of(wanted.path("host").asText().split(",", -1)))
+                || wanted.path("port").asInt(pair.port()) != pair.port()) {
+            throw new Invalid("standby_cluster: expected the port %d and a host of the other site: %s"
+                    .formatted(pair.port(), String.join(", ", names)));
+        }
+        return new RestRequest.SetStandby(true);
     }
 
     private void allow(String... names) throws Invalid {

@@ -92,7 +92,9 @@ final class Pgbouncer {
     /** Where its own server leads, and stops, all clients of the leader wait, also those who come through poolers of other nodes. */
     private Sidecar toLeader() {
         var self = Optional.of(situation.config().instance());
-        var waits = situation.betweenLeaders() && situation.leader().equals(self);
+        var waits = situation.betweenLeaders()
+                && situation.leader().equals(self)
+                && situation.otherSite().isEmpty();
         return sidecar(OF_LEADER, pooler.leaderPort(), situation.leader(), hold(waits));
     }
 
@@ -101,7 +103,16 @@ final class Pgbouncer {
         var files = new TreeMap<String, String>();
         var tls = new PoolerTls(config, pooler, home());
         files.putAll(tls.files());
-        files.put(CONFIGURATION, configuration(port, server.flatMap(this::connection), tls.settings(server)));
+        files.put(
+                CONFIGURATION,
+                situation
+                        .otherSite()
+                        .filter(_ -> name.equals(OF_LEADER))
+                        .map(site -> configuration(
+                                port,
+                                Optional.of(connection(site.address().value(), site.port())),
+                                tls.towardsOtherSite()))
+                        .orElseGet(() -> configuration(port, server.flatMap(this::connection), tls.settings(server))));
         files.put("users.txt", users());
         var leads = server.equals(situation.leader());
         files.put(

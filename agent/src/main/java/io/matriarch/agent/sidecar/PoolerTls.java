@@ -5,6 +5,7 @@ import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.Encryption;
 import io.matriarch.protocol.spec.SslMode;
@@ -59,6 +60,21 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
             // renewal.
             settings.put("server_fast_close", "0");
         }
+        return settings;
+    }
+
+    /** As strict as replication between the sites. */
+    Map<String, String> towardsOtherSite() {
+        var settings = settings(Optional.empty());
+        var declared = config.settings().value(NamedSetting.UPSTREAM_SSLMODE).orElseThrow();
+        var mode = towardsClients() == Encryption.REQUIRED && !declared.isEncrypted() ? SslMode.REQUIRE : declared;
+        settings.put("server_tls_sslmode", mode.word());
+        settings.put("server_fast_close", "0");
+        // Without a file, every reload parses all of the system's CA certificates.
+        config.settings()
+                .value(NamedSetting.UPSTREAM_SSLROOTCERT)
+                .or(() -> issued().map(_ -> ROOTS))
+                .ifPresent(file -> settings.put("server_tls_ca_file", file));
         return settings;
     }
 

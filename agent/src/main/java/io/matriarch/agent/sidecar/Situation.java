@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Optional;
 
 /**
@@ -11,17 +12,34 @@ import java.util.Optional;
  * @param betweenLeaders whether the leader has stopped or is about to, and nobody has taken its place yet
  * @param serverAway whether the server here has ended, or starts, and may be back in a moment; empty when that cannot be told
  * @param retired whether the instance is to rest: nothing runs around it then
+ * @param otherSite the pooler to which a standby leader passes the primary's clients
  */
 public record Situation(
         AgentConfig config,
         Optional<InstanceId> leader,
         boolean betweenLeaders,
         Optional<Boolean> serverAway,
-        boolean retired) {
+        boolean retired,
+        Optional<UpstreamSpec> otherSite) {
+
+    /** In a cluster that passes no clients on. */
+    public Situation(
+            AgentConfig config,
+            Optional<InstanceId> leader,
+            boolean betweenLeaders,
+            Optional<Boolean> serverAway,
+            boolean retired) {
+        this(config, leader, betweenLeaders, serverAway, retired, Optional.empty());
+    }
 
     /** What nobody knows now is still as it was: who leads, and whether the server is away. */
     public Situation orAsBefore(Situation before) {
         return new Situation(
-                config, leader.or(before::leader), betweenLeaders, serverAway.or(before::serverAway), retired);
+                config,
+                leader.or(before::leader),
+                betweenLeaders,
+                serverAway.or(before::serverAway),
+                retired,
+                leader.isPresent() ? otherSite : otherSite.or(before::otherSite));
     }
 }

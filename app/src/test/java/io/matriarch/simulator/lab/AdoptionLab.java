@@ -49,6 +49,9 @@ final class AdoptionLab implements AutoCloseable {
     private final Time time = Time.real();
     private final Account account = Account.unprivileged();
     private final Net net;
+    private final int number;
+    private final String control;
+    private final String controlAddress;
     private final String patroniBin;
     private final Namespaces namespaces;
     private final Workplace files;
@@ -63,35 +66,52 @@ final class AdoptionLab implements AutoCloseable {
 
     /** @param patroniBin the PostgreSQL binaries that Patroni runs */
     AdoptionLab(Net net, String patroniBin) {
+        this(net, patroniBin, Namespaces.claim(net), 1);
+    }
+
+    /** A second installation on the same network, to be closed before this one. */
+    AdoptionLab neighbor() {
+        return new AdoptionLab(net, patroniBin, namespaces, 2);
+    }
+
+    private AdoptionLab(Net net, String patroniBin, Namespaces namespaces, int number) {
         this.net = net;
         this.patroniBin = patroniBin;
-        namespaces = Namespaces.claim(net);
+        this.namespaces = namespaces;
+        this.number = number;
+        control = net.orchestrator() + (number == 1 ? "" : number);
+        controlAddress = number == 1 ? net.addressOfOrchestrator() : net.range() + ".9";
         files = Workplace.create("matriarch-adopt", account);
         children = new Children(files);
         sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
-        api = new Api(
-                URI.create("http://%s:%d".formatted(net.addressOfOrchestrator(), LabFiles.HTTP)),
-                LabFiles.CLUSTER,
-                TOKEN);
-        orchestrator = new OrchestratorServer(net.orchestrator(), children, files, api, time);
+        api = new Api(URI.create("http://%s:%d".formatted(controlAddress, LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
+        orchestrator = new OrchestratorServer(control, children, files, api, time);
     }
 
     /** @param configuration more lines for the orchestrator's */
     void build(String configuration) throws InterruptedException {
-        var etcd = new Etcd.Member(net.etcd(1), net.addressOfEtcd(1), 2379, 2380, Namespaces.inside(net.etcd(1)));
+        build(configuration, HOSTS);
+        startBalancer();
+    }
+
+    /** Without the HAProxy. */
+    void build(String configuration, List<Integer> hosts) throws InterruptedException {
+        var etcd = new Etcd.Member(
+                net.etcd(number), net.addressOfEtcd(number), 2379, 2380, Namespaces.inside(net.etcd(number)));
         namespaces.add(etcd.name(), etcd.address());
         new Etcd(children, Programs.find(), account, files, List.of(etcd), time).start();
-        HOSTS.forEach(this::addHost);
-        sshd.prepare(HOSTS.stream().map(this::host).toList());
-        for (var host : HOSTS) {
+        hosts.forEach(this::addHost);
+        sshd.prepare(hosts.stream().map(this::host).toList());
+        for (var host : hosts) {
             sshd.start(host(host));
         }
-        namespaces.add(net.orchestrator(), net.addressOfOrchestrator());
+        namespaces.add(control, controlAddress);
         files.write(
                 files.configuration(),
-                LabFiles.configuration(net, files, account.name(), List.of(etcd), "", TOKEN) + configuration);
+                LabFiles.configuration(net, files, account.name(), List.of(etcd), "", TOKEN)
+                                .replace(net.addressOfOrchestrator(), controlAddress)
+                        + configuration);
         orchestrator.start();
-        startBalancer();
     }
 
     /** Gives up on a server after three failed checks, half a second apart, and closes its sessions then. */
@@ -153,7 +173,7 @@ final class AdoptionLab implements AutoCloseable {
     }
 
     String etcd() {
-        return net.addressOfEtcd(1) + ":2379";
+        return net.addressOfEtcd(number) + ":2379";
     }
 
     Workplace files() {
@@ -281,7 +301,11 @@ final class AdoptionLab implements AutoCloseable {
     public void close() {
         children.noMore().forEach(child -> child.end(Duration.ZERO));
         api.close();
-        namespaces.close();
+        if (number == 1) {
+            namespaces.close();
+        } else {
+            IntStream.rangeClosed(4, 6).forEach(this::crash);
+        }
         files.delete();
     }
 }

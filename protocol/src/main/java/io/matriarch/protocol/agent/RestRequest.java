@@ -15,6 +15,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = RestRequest.Failover.class, name = "failover"),
     @JsonSubTypes.Type(value = RestRequest.Reinitialize.class, name = "reinitialize"),
     @JsonSubTypes.Type(value = RestRequest.SetPause.class, name = "set-pause"),
+    @JsonSubTypes.Type(value = RestRequest.SetStandby.class, name = "set-standby"),
     @JsonSubTypes.Type(value = RestRequest.CancelSwitchover.class, name = "cancel-switchover"),
     @JsonSubTypes.Type(value = RestRequest.CancelRestart.class, name = "cancel-restart"),
     @JsonSubTypes.Type(value = RestRequest.Progress.class, name = "progress"),
@@ -32,6 +33,9 @@ public sealed interface RestRequest {
     record Reinitialize() implements RestRequest {}
 
     record SetPause(boolean paused) implements RestRequest {}
+
+    /** Demote the cluster to the standby of its other site, or promote it. */
+    record SetStandby(boolean standby) implements RestRequest {}
 
     /** The earliest that is scheduled. */
     record CancelSwitchover() implements RestRequest {}

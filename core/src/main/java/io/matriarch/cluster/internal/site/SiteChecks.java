@@ -148,8 +148,7 @@ record SiteChecks(SiteView view) {
                 holds
                         ? "clients of the pooled primary service are held and then passed on to %s; direct sessions, sessions in session pooling and long transactions end"
                                 .formatted(view.peer())
-                        : "clients of %s are disconnected, and have to connect to %s"
-                                .formatted(state.name(), view.peer()));
+                        : "clients of %s get errors, and have to connect to %s".formatted(state.name(), view.peer()));
         notes.add("unlogged tables are empty afterwards, and ALTER SYSTEM settings stay behind");
         around.backups()
                 .ifPresent(_ -> notes.add("the backups of %s stay in its repository, and it takes none as a standby"

@@ -1,0 +1,85 @@
+package io.matriarch.agent;
+
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.site.PeerServer;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import java.time.Duration;
+import java.util.Optional;
+
+/** What the leader of a standby site does with the clients of its primary service: it passes them on, or holds them during a switch. */
+record SiteClients(AgentState state) {
+
+    /** PgBouncer's {@code query_wait_timeout}. */
+    private static final Duration LONGEST_HOLD = Duration.ofMinutes(2);
+
+    /**
+     * The pooler of the other site's primary. Right after a switch it is the one that leads to that host's own server: the other can be
+     * exhausted by the very clients that it has passed on to this site.
+     */
+    Optional<UpstreamSpec> target() {
+        return role().filter(role -> role != SiteRole.FENCED && forwards())
+                .flatMap(role -> state.probe()
+                        .site()
+                        .primary()
+                        .flatMap(primary -> primary.poolerPort()
+                                .map(port -> new UpstreamSpec(
+                                        primary.address(), role == SiteRole.DEMOTED ? port : port + 1))));
+    }
+
+    boolean areHeld() {
+        return (isStopping() || role().equals(Optional.of(SiteRole.DEMOTED)))
+                && forwards()
+                && state.probe().site().primary().isEmpty();
+    }
+
+    /** Whether HAProxy is to send new clients here. */
+    boolean areAccepted(long nowNanos) {
+        return target().isPresent()
+                || (areHeld()
+                        && (state.server().mayWrite()
+                                || nowNanos - state.server().sinceNanos() < LONGEST_HOLD.toNanos()));
+    }
+
+    /** Two sites on one network may declare the same address, and then only the writable one has it. */
+    boolean needsVirtualIp(NodeAddress own) {
+        return target().isPresent()
+                && state.probe()
+                        .site()
+                        .primary()
+                        .flatMap(PeerServer::virtualIp)
+                        .filter(own::equals)
+                        .isEmpty();
+    }
+
+    boolean awaitsPrimary() {
+        return isStopping()
+                || (role().isPresent() && state.probe().site().servers().noneMatch(PeerServer::primary));
+    }
+
+    /** Whether a new agent has yet to find out where they go. */
+    boolean areUndecided() {
+        return role().isPresent() && target().isEmpty() && !state.probe().site().isKnown(state.config());
+    }
+
+    private boolean isStopping() {
+        return state.pledge().assignment().orElse(null) instanceof Assignment.Follow follow
+                && follow.leader().equals(SitePair.LINK);
+    }
+
+    /** Empty unless this is the standby leader of a pair. */
+    private Optional<SiteRole> role() {
+        return state.pledge().assignment().orElse(null) instanceof Assignment.Lead lead
+                        && lead.upstream().isPresent()
+                        && SitePair.isIn(state.config().settings())
+                ? Optional.of(SiteLink.record(state.pledge(), state.config()).role())
+                : Optional.empty();
+    }
+
+    private boolean forwards() {
+        return state.config().settings().value(NamedSetting.SITE_FORWARD).orElseThrow();
+    }
+}

@@ -1,0 +1,200 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.site.PeerServer;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks each host of the other site what it is, on a thread for each, and keeps the {@link SiteSlot}. */
+public final class SiteProbe implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SiteProbe.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration USUAL = Duration.ofSeconds(1);
+    private static final Duration HURRIED = Duration.ofMillis(50);
+    private static final Duration LONGEST_HURRY = Duration.ofMinutes(1);
+    private static final Duration SLOT_ROUND = Duration.ofSeconds(5);
+
+    /** Each refused login is a line in that server's log. */
+    private static final Duration WHILE_REFUSED = Duration.ofSeconds(10);
+
+    private static final int QUICK_REFUSALS = 30;
+
+    /** Hears every result, on any thread. */
+    @FunctionalInterface
+    public interface Listener {
+        void seen(NodeAddress address, Optional<PeerServer> server, String problem);
+    }
+
+    private final Home home;
+    private final Ticker ticker;
+    private final Listener listener;
+    private final List<Host> hosts = new CopyOnWriteArrayList<>();
+    private final Semaphore slotDue = new Semaphore(0);
+    private final Thread slotThread;
+
+    private volatile AgentConfig config;
+    private volatile Optional<Deadline> hurry = Optional.empty();
+    private volatile Map<String, String> ownLimits = new TreeMap<>();
+
+    public SiteProbe(Home home, AgentConfig config, Ticker ticker, Listener listener) {
+        this.home = home;
+        this.config = config;
+        this.ticker = ticker;
+        this.listener = listener;
+        slotThread = Thread.ofVirtual().name("site slot").start(this::keepSlot);
+        restart();
+    }
+
+    /**
+     * Called by the agent's loop.
+     *
+     * @param awaitsPrimary whether clients may be waiting for the other site's next primary
+     */
+    public void consider(AgentConfig next, boolean awaitsPrimary) {
+        var before = config;
+        config = next;
+        if (!next.equals(before) && !access(next).equals(access(before))) {
+            restart();
+        }
+        if (awaitsPrimary != hurry.isPresent()) {
+            hurry = Optional.of(Deadline.in(LONGEST_HURRY, ticker)).filter(_ -> awaitsPrimary);
+            hosts.forEach(host -> host.due.release());
+        }
+    }
+
+    /** A session that was opened with other values proves nothing about these. */
+    private static List<Object> access(AgentConfig config) {
+        return List.of(
+                SitePair.of(config.settings()),
+                config.replicationPassword(),
+                config.settings().declared(NamedSetting.UPSTREAM_SSLMODE),
+                config.settings().declared(NamedSetting.UPSTREAM_SSLROOTCERT));
+    }
+
+    private void restart() {
+        hosts.forEach(host -> host.thread.interrupt());
+        hosts.clear();
+        SitePair.of(config.settings())
+                .ifPresent(pair -> pair.hosts()
+                        .forEach(address ->
+                                hosts.add(new Host(new Upstream(SitePair.LINK.value(), address, pair.port())))));
+        hosts.forEach(host -> host.thread.start());
+        slotDue.release();
+    }
+
+    private void keepSlot() {
+        try (var sql = new Sql(() -> Sql.Target.superuser(home, ServerSettings.of(config)), ticker)) {
+            while (true) {
+                var _ = slotDue.tryAcquire(SLOT_ROUND.toMillis(), TimeUnit.MILLISECONDS);
+                if (!config.keepsHandsOff()
+                        && (!hosts.isEmpty()
+                                || Files.exists(
+                                        home.data().resolve("pg_replslot").resolve(SitePair.SLOT)))
+                        && sql.ask(TIMEOUT, this::keepSlot) instanceof Sql.Answer.Rejected<Boolean>(var state, var why)
+                        && !state.startsWith("57P")) {
+                    LOG.warn("cannot maintain the replication slot {}: {}", SitePair.SLOT, why);
+                }
+            }
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean keepSlot(Connection connection) throws SQLException {
+        var own = SiteQuery.on(connection);
+        ownLimits = own.limits();
+        if (SiteAdvert.of(ServerSettings.of(config))
+                .filter(SiteAdvert::promotable)
+                .isEmpty()) {
+            return SiteSlot.drop(connection);
+        }
+        SiteSlot.keep(
+                connection,
+                own,
+                hosts.stream().flatMap(host -> host.last.stream()).toList());
+        return true;
+    }
+
+    @Override
+    public void close() {
+        slotThread.interrupt();
+        hosts.forEach(host -> host.thread.interrupt());
+    }
+
+    private final class Host {
+
+        /** A new login notices a changed access rule or an expired certificate. */
+        private static final Duration SESSION = Duration.ofSeconds(30);
+
+        private final Upstream server;
+        private final Semaphore due = new Semaphore(0);
+        private final Thread thread = Thread.ofVirtual().name("site probe").unstarted(this::run);
+        private volatile Optional<SiteQuery> last = Optional.empty();
+        private int refusals;
+
+        Host(Upstream server) {
+            this.server = server;
+        }
+
+        private void run() {
+            try (var sql = new Sql(() -> Sql.Target.replicator(home, ServerSettings.of(config), server), ticker)) {
+                var session = Deadline.in(SESSION, ticker);
+                while (true) {
+                    if (session.hasPassed() && !hurries()) {
+                        sql.hangUp();
+                        session = Deadline.in(SESSION, ticker);
+                    }
+                    var _ = due.tryAcquire(ask(sql).toMillis(), TimeUnit.MILLISECONDS);
+                }
+            } catch (InterruptedException ended) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        /** Returns the pause before the next question. */
+        private Duration ask(Sql sql) {
+            Sql.Answer<SiteQuery> answer;
+            try {
+                answer = sql.ask(TIMEOUT, SiteQuery::on);
+            } catch (RuntimeException unexpected) {
+                answer = new Sql.Answer.Unreachable<>(unexpected.toString());
+            }
+            var found = answer.toOptional();
+            last = found;
+            if (!thread.isInterrupted()) {
+                listener.seen(
+                        server.address(),
+                        found.map(peer -> peer.asPeer(server.address(), ServerSettings.of(config), ownLimits)),
+                        answer.problem());
+            }
+            refusals = answer instanceof Sql.Answer.Rejected<SiteQuery> ? Math.min(refusals + 1, QUICK_REFUSALS) : 0;
+            if (refusals == QUICK_REFUSALS) {
+                return WHILE_REFUSED;
+            }
+            return hurries() ? HURRIED.multipliedBy(found.isPresent() ? 1 : 5) : USUAL;
+        }
+
+        private boolean hurries() {
+            return hurry.filter(until -> !until.hasPassed()).isPresent();
+        }
+    }
+}

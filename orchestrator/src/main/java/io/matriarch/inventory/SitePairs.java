@@ -1,0 +1,159 @@
+package io.matriarch.inventory;
+
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.SslMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Which clusters of an inventory are the two sites of a pair, and which of them is the standby. */
+final class SitePairs {
+
+    private final SortedMap<ClusterName, DeclaredCluster> clusters;
+    private final Findings findings;
+
+    private SitePairs(SortedMap<ClusterName, DeclaredCluster> clusters, Findings findings) {
+        this.clusters = new TreeMap<>(clusters);
+        this.findings = findings;
+    }
+
+    /** The same clusters, where each site has the name and the hosts of the other. */
+    static SortedMap<ClusterName, DeclaredCluster> joined(
+            SortedMap<ClusterName, DeclaredCluster> clusters, Findings findings) {
+        var pairs = new SitePairs(clusters, findings);
+        var standbys = new TreeMap<ClusterName, List<ClusterName>>();
+        for (var name : clusters.keySet()) {
+            pairs.named(name).ifPresent(peer -> pairs.joinNamed(name, peer));
+            pairs.settings(name)
+                    .inside()
+                    .upstream()
+                    .filter(upstream -> upstream.delay().isEmpty())
+                    .flatMap(upstream -> UpstreamReader.owner(upstream, clusters))
+                    .filter(owner -> owner.settings().inside().upstream().isEmpty())
+                    .ifPresent(owner -> standbys.computeIfAbsent(owner.name(), _ -> new ArrayList<>())
+                            .add(name));
+        }
+        standbys.forEach((owner, all) -> {
+            var free = all.stream().filter(pairs::isFree).toList();
+            if (free.size() == 1 && pairs.isFree(owner)) {
+                pairs.join(owner, free.getFirst());
+            }
+        });
+        clusters.keySet().forEach(pairs::check);
+        return pairs.clusters;
+    }
+
+    private void joinNamed(ClusterName name, ClusterName peer) {
+        if (!SitePair.isIn(settings(name))
+                && !peer.equals(name)
+                && clusters.containsKey(peer)
+                && (isFree(peer) || named(peer).equals(Optional.of(name)))) {
+            join(name, peer);
+        }
+    }
+
+    private void join(ClusterName one, ClusterName other) {
+        var first = declared(one);
+        var second = declared(other);
+        clusters.put(one, first.with(towards(first.spec().settings(), second.spec())));
+        clusters.put(other, second.with(towards(second.spec().settings(), first.spec())));
+    }
+
+    /** The link is not weaker in the other direction; but a root certificate is a file on the other site's hosts. */
+    private static ClusterSettings towards(ClusterSettings settings, ClusterSpec peer) {
+        var joined = SitePair.joining(settings, peer);
+        var named = new TreeMap<>(joined.named().orElseThrow());
+        peer.settings()
+                .value(NamedSetting.UPSTREAM_SSLMODE)
+                .filter(SslMode::isEncrypted)
+                .map(mode -> peer.settings()
+                                .declared(NamedSetting.UPSTREAM_SSLROOTCERT)
+                                .isPresent()
+                        ? SslMode.REQUIRE
+                        : mode)
+                .ifPresent(mode -> named.putIfAbsent(NamedSetting.UPSTREAM_SSLMODE.key(), mode.word()));
+        return joined.withNamed(named);
+    }
+
+    private void check(ClusterName name) {
+        var hosts = settings(name).value(NamedSetting.SITE_HOSTS);
+        if (named(name).isPresent() && hosts.isEmpty()) {
+            refuse(
+                    name,
+                    NamedSetting.SITE_PEER,
+                    "pg_site_peer needs pg_site_hosts, unless it is another cluster of this inventory that has no other peer");
+        } else if (hosts.isPresent() && named(name).isEmpty()) {
+            refuse(
+                    name,
+                    NamedSetting.SITE_HOSTS,
+                    "pg_site_hosts needs pg_site_peer, the name of the cluster on those hosts");
+        } else if (declared(name).spec().instances().stream()
+                .anyMatch(own -> hosts.orElse(List.of()).contains(own.address().value()))) {
+            refuse(name, NamedSetting.SITE_HOSTS, "pg_site_hosts must not contain a host of this cluster");
+        }
+    }
+
+    private void refuse(ClusterName name, NamedSetting<?> key, String rule) {
+        findings.error(name + "." + key.key(), 0, settings(name).declared(key).orElse(""), rule);
+    }
+
+    private boolean isFree(ClusterName name) {
+        return settings(name).declared(NamedSetting.SITE_PEER).isEmpty();
+    }
+
+    private Optional<ClusterName> named(ClusterName name) {
+        return settings(name)
+                .declared(NamedSetting.SITE_PEER)
+                .filter(peer -> !peer.equals(SitePair.NONE))
+                .map(ClusterName::new);
+    }
+
+    private ClusterSettings settings(ClusterName name) {
+        return declared(name).spec().settings();
+    }
+
+    private DeclaredCluster declared(ClusterName name) {
+        return Objects.requireNonNull(clusters.get(name));
+    }
+
+    /** The inventory with the direction that is on record. */
+    static Inventory inForce(Inventory inventory, Map<ClusterName, ClusterState> current) {
+        var clusters = new TreeMap<ClusterName, DeclaredCluster>();
+        var notices = new ArrayList<>(inventory.notices());
+        inventory.clusters().forEach((name, declared) -> {
+            var state = current.getOrDefault(name, ClusterState.unknown(name));
+            var settings = SitePair.inForce(state, declared.spec().settings());
+            clusters.put(name, declared.with(settings));
+            if (settings.inside().upstream().isPresent()
+                    != declared.spec().settings().inside().upstream().isPresent()) {
+                notices.add(new InventoryNotice(
+                        InventoryNotice.Kind.ADJUSTED,
+                        name + ".pg_upstream",
+                        0,
+                        "%s stays the %s site; only `matriarch site` changes the direction"
+                                .formatted(name, SiteRecord.of(settings).role().word())));
+            }
+            SitePair.of(settings)
+                    .filter(pair -> pair.forwards()
+                            && settings.inside().upstream().isPresent()
+                            && !SitePair.isIn(state.settings()))
+                    .ifPresent(pair -> notices.add(new InventoryNotice(
+                            InventoryNotice.Kind.ADJUSTED,
+                            name + ".pg_site_peer",
+                            0,
+                            "%s becomes the standby site of %s, and its primary service writes to that cluster; pg_site_peer: none prevents it"
+                                    .formatted(name, pair.peer()))));
+        });
+        return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
+    }
+}
