@@ -10,21 +10,29 @@ final class CliFailure extends RuntimeException {
 
     private final int exitCode;
 
-    private CliFailure(int exitCode, String message) {
+    private final String code;
+
+    private CliFailure(int exitCode, String code, String message) {
         super(message, null, false, false);
         this.exitCode = exitCode;
+        this.code = code;
     }
 
     static CliFailure failed(String message) {
-        return new CliFailure(ExitCode.FAILED, message);
+        return new CliFailure(ExitCode.FAILED, "", message);
+    }
+
+    /** @param code of the server's problem */
+    static CliFailure refused(String code, String message) {
+        return new CliFailure(ExitCode.FAILED, code, message);
     }
 
     static CliFailure usage(String message) {
-        return new CliFailure(ExitCode.USAGE, message);
+        return new CliFailure(ExitCode.USAGE, "", message);
     }
 
     static CliFailure unreachable(String message) {
-        return new CliFailure(ExitCode.UNREACHABLE, message);
+        return new CliFailure(ExitCode.UNREACHABLE, "", message);
     }
 
     int exitCode() {
@@ -33,5 +41,10 @@ final class CliFailure extends RuntimeException {
 
     String sentence() {
         return String.valueOf(getMessage());
+    }
+
+    /** Whether the cluster has refused for a reason that can pass by itself. */
+    boolean isTemporary() {
+        return code.equals("not-ready") || code.equals("operation-in-progress");
     }
 }

@@ -112,6 +112,7 @@ public final class Main implements Runnable {
             new ServicesCommand(shell),
             new SwitchoverCommand(shell),
             new FailoverCommand(shell),
+            SiteCommand.withSubcommands(shell),
             new PauseCommand(shell),
             new ResumeCommand(shell),
             new RestartCommand(shell),

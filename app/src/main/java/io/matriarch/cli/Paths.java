@@ -25,6 +25,10 @@ final class Paths {
         return cluster(cluster) + "/backups";
     }
 
+    static String site(ClusterName cluster) {
+        return cluster(cluster) + "/site";
+    }
+
     static String restore(ClusterName cluster) {
         return cluster(cluster) + "/restore";
     }

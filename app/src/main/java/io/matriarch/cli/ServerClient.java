@@ -286,7 +286,7 @@ final class ServerClient {
         return problem(body)
                 .map(problem -> problem.code().equals("server-not-ready")
                         ? CliFailure.unreachable("the server is not ready: " + problem.detail())
-                        : CliFailure.failed(sentence(problem)))
+                        : CliFailure.refused(problem.code(), sentence(problem)))
                 .orElseGet(() -> CliFailure.failed(
                         "unexpected response with HTTP status %d; check that MATRIARCH_URL points to a compatible Matriarch server"
                                 .formatted(status)));

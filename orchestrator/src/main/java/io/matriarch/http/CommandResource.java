@@ -88,7 +88,7 @@ final class CommandResource {
                 .orElseGet(() -> CompletableFuture.completedStage(null));
     }
 
-    private static HttpResponse answer(CommandAnswer answer, Attribution by) {
+    static HttpResponse answer(CommandAnswer answer, Attribution by) {
         return switch (answer) {
             case CommandAnswer.Accepted accepted ->
                 Answers.json(accepted.operation().isPresent() ? 202 : 200, AnswerBody.of(accepted, by));

@@ -74,6 +74,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new CommandResource(ports.gateway()).routes(placements));
         routes.addAll(new MaintenanceResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(MajorUpgradeResource.routes(ports.gateway()));
+        routes.addAll(new SiteResource(ports.gateway()).routes());
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());
         routes.addAll(new EventResource(journal, new EventStream(ports.feed(), HEARTBEAT), ports.clock()).routes());
         routes.addAll(new AuditResource(ports.gateway(), journal).routes());

@@ -103,6 +103,7 @@ record Route(
         return template.startsWith("/v1/clusters")
                 || template.equals("/v1/schedules")
                 || template.equals("/v1/branches")
+                || template.equals("/v1/sites")
                 || (acts() && !template.startsWith("/v1/tokens"));
     }
 

@@ -1,0 +1,111 @@
+package io.matriarch.http.wire.internal;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LiveInputs;
+import io.matriarch.cluster.internal.site.SiteStatus;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteToken;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One cluster of a pair: the schema {@code Site} of openapi.json. */
+public record SiteBody(
+        String cluster,
+        long sequence,
+        String role,
+        long generation,
+        String peer,
+        Optional<String> peerRole,
+        Optional<String> peerPrimary,
+        boolean bothChecked,
+        boolean streaming,
+        Optional<Long> lagBytes,
+        Optional<Double> lagSeconds,
+        Optional<String> token,
+        boolean switchAccepted,
+        List<String> refusals,
+        List<String> plan,
+        List<String> problems) {
+
+    /** The schema {@code Sites}. */
+    public record All(List<SiteBody> sites) {}
+
+    /**
+     * Empty for a cluster that belongs to no pair, or is being built.
+     *
+     * @param visible clusters that the caller may see; its peer adds its own checks and plan if it is among them
+     */
+    public static Optional<SiteBody> of(ClusterView view, Collection<ClusterView> visible) {
+        var peer = visible.stream()
+                .filter(other -> arePaired(view.state(), other.state()))
+                .findFirst();
+        var theirs = peer.flatMap(SiteBody::status);
+        return status(view).map(own -> {
+            var both = Stream.concat(Stream.of(own), theirs.stream())
+                    .sorted(Comparator.comparing(site -> site.record().role()))
+                    .toList();
+            var peerRecord = theirs.map(SiteStatus::record).or(own::peerRecord);
+            var refusals = Stream.concat(Stream.of(view), peer.stream())
+                    .flatMap(one -> refusal(one).stream())
+                    .distinct()
+                    .toList();
+            return new SiteBody(
+                    view.state().name().value(),
+                    view.sequence(),
+                    own.record().role().word(),
+                    own.record().generation(),
+                    own.peer().value(),
+                    peerRecord.map(record -> record.role().word()),
+                    own.peerPrimary().map(NodeAddress::value),
+                    theirs.isPresent(),
+                    own.streaming(),
+                    own.lagBytes().or(() -> theirs.flatMap(SiteStatus::lagBytes)),
+                    own.lag().or(() -> theirs.flatMap(SiteStatus::lag)).map(lag -> lag.toMillis() / 1e3),
+                    own.record()
+                            .token()
+                            .or(() -> peerRecord
+                                    .flatMap(SiteRecord::token)
+                                    .filter(token ->
+                                            token.generation() > own.record().generation()))
+                            .map(SiteToken::text),
+                    refusals.isEmpty(),
+                    refusals,
+                    both.stream()
+                            .flatMap(site -> site.plan().stream())
+                            .distinct()
+                            .toList(),
+                    own.problems());
+        });
+    }
+
+    /** A name alone proves nothing: the peer may be a cluster of that name in another installation. */
+    public static boolean arePaired(ClusterState one, ClusterState other) {
+        return !one.name().equals(other.name())
+                && one.system().isPresent()
+                && one.system().equals(other.system())
+                && names(one, other)
+                && names(other, one);
+    }
+
+    private static boolean names(ClusterState one, ClusterState other) {
+        return SitePair.of(one.settings()).map(SitePair::peer).equals(Optional.of(other.name()));
+    }
+
+    private static Optional<SiteStatus> status(ClusterView view) {
+        return view.live().flatMap(LiveInputs::site);
+    }
+
+    private static Optional<String> refusal(ClusterView view) {
+        return view.live()
+                .flatMap(LiveInputs::refusal)
+                .map(Refusal::sentence)
+                .or(() -> status(view).flatMap(SiteStatus::refusal));
+    }
+}
