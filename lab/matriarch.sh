@@ -4,6 +4,7 @@
 #
 #   lab/matriarch.sh up [RPO] [RTO] [TLS]    on hosts that net.sh has made; pg_rpo 0 is quorum mode; pg_tls is true or false
 #   lab/matriarch.sh beside                  on hosts that run patroni.sh's cluster: sshd and an orchestrator, to adopt it
+#   lab/matriarch.sh site                    adds hosts 4 to 6 as a second site, 20 ms away: cluster pg-far
 #   lab/matriarch.sh ready                   whether one leads and all others stream
 #   lab/matriarch.sh switchover              hands over to another
 #   lab/matriarch.sh boot I                  host I, which has crashed, comes back
@@ -120,6 +121,21 @@ up() { # PG_RPO PG_RTO PG_TLS
     wait_for 60 ready
     table "$(writable)"
 }
+second_site() {
+    local host role vars
+    role="primary, pg_upstream: $(address 1)"
+    vars=$(sed -n '/^      vars:/,$ { s/pg-test/pg-far/; p; }' "$D/inventory.yml")
+    "$lab/net.sh" far 4 5 6
+    printf '    pg-far:\n      hosts:\n' >>"$D/inventory.yml"
+    for host in 4 5 6; do
+        echo "$(address "$host") $(cut -d' ' -f1,2 "$D/hostkey.pub")" >>"$D/known_hosts"
+        start_sshd "$host"
+        echo "        $(address "$host"): { pg_seq: $host, pg_role: $role }" >>"$D/inventory.yml"
+        role=replica
+    done
+    echo "$vars" >>"$D/inventory.yml"
+    cli apply "$D/inventory.yml"
+}
 ready() {
     local others
     others=$(($(wc -w <<<"$LAB_HOSTS") - 1))
@@ -130,6 +146,7 @@ ready() {
 case ${1:-} in
     up) up "${2:-1048576}" "${3:-30}" "${4:-true}" ;;
     beside) install_orchestrator ;;
+    site) second_site ;;
     ready) ready ;;
     switchover) cli switchover pg-test ;;
     boot)

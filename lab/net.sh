@@ -2,6 +2,7 @@
 # Test hosts as network namespaces on this machine: a switch, a host for etcd, one for clients, and database hosts.
 #
 #   lab/net.sh up          makes the hosts of LAB_HOSTS
+#   lab/net.sh far I...    adds those database hosts behind a link with a round trip of 20 ms
 #   lab/net.sh down        ends every process on them, and removes them and their disks
 #   lab/net.sh cut I       database host I loses its cable; `heal I` gives it back
 #   lab/net.sh crash I     database host I vanishes: nobody hears a word of it, and all its processes are gone
@@ -41,6 +42,18 @@ case ${1:-} in
         ip -n "$switch" addr add "$LAB_NET.1/24" dev br0
         ip -n "$switch" link set br0 up
         for host in etcd ctl $LAB_HOSTS; do add "$host"; done
+        ;;
+    far)
+        ip -n "$switch" link add br1 up type bridge
+        for side in 0 1; do
+            ip -n "$switch" tuntap add "wan$side" mode tap
+            ip -n "$switch" link set "wan$side" master "br$side" up
+        done
+        for host in "${@:2}"; do
+            add "$host"
+            ip -n "$switch" link set "v-n$host" master br1
+        done
+        setsid -f ip netns exec "$switch" dpipe vde_plug tap://wan0 = wirefilter -d 10 = vde_plug tap://wan1 </dev/null >/dev/null 2>&1
         ;;
     down)
         "$lab/disk.sh" thaw # a process that waits for a frozen file system cannot be killed

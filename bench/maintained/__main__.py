@@ -22,8 +22,8 @@ from maintained.operations import OPERATIONS, POOLED, Operation
 
 TIMEOUT_S = 300
 DESCRIPTION = """\
-Measures the longest time between two acknowledged writes during a rolling restart, a major upgrade to version 18, and
-the adoption of a Patroni cluster, under pgbench. Needs root."""
+Measures the longest time between two acknowledged writes during a rolling restart, a major upgrade to version 18, a
+switch to a site 20 ms away, and the adoption of a Patroni cluster, under pgbench. Needs root."""
 EXAMPLE = "example: bench/maintenance --operations major --only matriarch-async --runs 1"
 
 
@@ -62,10 +62,13 @@ def trial(hosts: Hosts, operation: Operation, rate: int) -> Gap:
         return clients.gap_since(since)
 
 
-def measure(hosts: Hosts, system: System, asked: argparse.Namespace) -> dict[str, list[Gap]]:
-    gaps: dict[str, list[Gap]] = {name: [] for name in asked.operations if system.script in OPERATIONS[name]}
+def measure(hosts: Hosts, system: System, names: list[str], asked: argparse.Namespace) -> dict[str, list[Gap]]:
+    gaps: dict[str, list[Gap]] = {name: [] for name in names if system.script in OPERATIONS[name]}
     if not gaps:
         return gaps
+    if "site" in gaps and len(gaps) > 1:  # it needs a cluster without a pending upgrade, and leaves six hosts
+        del gaps["site"]
+        return measure(hosts, system, [*gaps], asked) | measure(hosts, system, ["site"], asked)
     say(f"{system.title}: building the cluster")
     hosts.build(system)
     try:
@@ -74,6 +77,7 @@ def measure(hosts: Hosts, system: System, asked: argparse.Namespace) -> dict[str
             hosts.psql(monitor.primary, "checkpoint")
         for name, results in gaps.items():
             operation = OPERATIONS[name][system.script]
+            operation.prepare(hosts)
             for run in range(asked.runs):
                 if run > 0:
                     operation.undo(hosts)
@@ -96,7 +100,7 @@ def main() -> int:
     try:
         with tempfile.TemporaryDirectory() as versions, session(asked.product.resolve()) as hosts:
             install_side_by_side(hosts, Path(versions))
-            results = {key: measure(hosts, SYSTEMS[key], asked) for key in asked.only}
+            results = {key: measure(hosts, SYSTEMS[key], asked.operations, asked) for key in asked.only}
     except KeyboardInterrupt:
         return 130
     except (LabError, OSError) as error:

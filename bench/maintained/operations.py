@@ -20,6 +20,7 @@ class Operation:
     run: Callable[[Hosts], None]
     undo: Callable[[Hosts], None] = nothing
     closes_sessions: bool = False  # then the client's errors, also on the standbys, say nothing
+    prepare: Callable[[Hosts], object] = nothing
 
 
 def matriarch(hosts: Hosts, *arguments: str) -> None:
@@ -52,6 +53,14 @@ OPERATIONS = {
             POOLED,
             lambda hosts: matriarch(hosts, "upgrade", "pg-test", "--to=18"),
             lambda hosts: matriarch(hosts, "upgrade", "pg-test", "--rollback", "--yes"),
+        ),
+    },
+    "site": {
+        "matriarch.sh": Operation(
+            POOLED,
+            lambda hosts: matriarch(hosts, "site", "switchover", "pg-far"),
+            lambda hosts: matriarch(hosts, "site", "switchover", "pg-test"),
+            prepare=lambda hosts: hosts.script("matriarch.sh", "site", patience=900),
         ),
     },
     "adoption": {

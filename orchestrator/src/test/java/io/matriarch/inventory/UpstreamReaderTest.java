@@ -1,5 +1,7 @@
 package io.matriarch.inventory;
 
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.internal.site.SitePair;
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertError;
 import static io.matriarch.inventory.Inventories.cluster;
@@ -181,4 +183,26 @@ class UpstreamReaderTest {
         assertThat(((Outcome.Planned) outcome).plan().steps())
                 .contains(new PlanStep.Promote(COPY, new UpstreamSpec(new NodeAddress("10.1.0.1"), 5432)));
     }
+
+
+@Test
+void theOnlyStandbyClusterIsTheOtherSiteAndTheWayBackIsEncryptedToo() {
+var orders = cluster(accepted(withACopyOf("10.1.0.2", "pg_upstream_sslmode: verify-full")), "orders").spec().settings();
+assertThat(SitePair.of(orders)).contains(new SitePair(COPY, List.of(new NodeAddress("10.2.0.1"), new NodeAddress("10.2.0.2")), 5432, true));
+assertThat(orders.declared(NamedSetting.UPSTREAM_SSLMODE)).contains("verify-full");
+}
+
+@Test
+void aDelayedCopyAndOneThatDeclinesAreNoSites() {
+for (var text : List.of(withACopyOf("10.1.0.2, pg_delay: 1h"), withACopyOf("10.1.0.2", "pg_site_peer: none"), withACopyOf(""))) {
+assertThat(accepted(text).clusters().values()).noneMatch(declared -> SitePair.isIn(declared.spec().settings()));
+}
+}
+
+@Test
+void anIncompletePairIsRefused() {
+assertThat(Inventories.refused(withACopyOf("", "pg_site_peer: elsewhere")).toString()).contains("pg_site_peer needs pg_site_hosts");
+assertThat(Inventories.refused(withACopyOf("", "pg_site_hosts: 10.3.0.1")).toString()).contains("pg_site_hosts needs pg_site_peer");
+assertThat(Inventories.refused(withACopyOf("", "pg_site_peer: elsewhere", "pg_site_hosts: 10.2.0.2")).toString()).contains("must not contain a host of this cluster");
+}
 }

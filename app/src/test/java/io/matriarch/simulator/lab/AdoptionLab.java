@@ -81,7 +81,7 @@ final class AdoptionLab implements AutoCloseable {
         this.number = number;
         control = net.orchestrator() + (number == 1 ? "" : number);
         controlAddress = number == 1 ? net.addressOfOrchestrator() : net.range() + ".9";
-        files = Workplace.create("matriarch-adopt", account);
+        files = Workplace.create(number == 1 ? "matriarch-adopt" : "matriarch-other", account);
         children = new Children(files);
         sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
         api = new Api(URI.create("http://%s:%d".formatted(controlAddress, LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
