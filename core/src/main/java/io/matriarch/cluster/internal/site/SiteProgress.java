@@ -149,7 +149,8 @@ public final class SiteProgress {
         var stopped = view.report(view.leader())
                 .filter(report -> report.accepted().equals(running.epoch()))
                 .map(AgentReport::postgres)
-                .filter(server -> server.isStopped() && server.position().isPresent());
+                // An agent reports the end of WAL before it has read the control file.
+.filter(server -> server.isStopped() && server.position().isPresent() && server.system().isPresent());
         if (!state.epoch().equals(running.epoch())) {
             return List.of(steps.aborted(running, "the cluster has moved on to another epoch"));
         }
