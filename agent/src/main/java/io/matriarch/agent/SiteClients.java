@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import java.util.stream.Stream;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.PeerServer;
@@ -46,13 +47,9 @@ record SiteClients(AgentState state) {
 
     /** Two sites on one network may declare the same address, and then only the writable one has it. */
     boolean needsVirtualIp(NodeAddress own) {
-        return target().isPresent()
-                && state.probe()
-                        .site()
-                        .primary()
-                        .flatMap(PeerServer::virtualIp)
-                        .filter(own::equals)
-                        .isEmpty();
+        if (target().isEmpty() && !areHeld()) { return false; }
+var known = Stream.concat(state.probe().site().primary().stream(), state.probe().site().servers()).toList();
+return !known.isEmpty() && known.stream().noneMatch(server -> server.virtualIp().equals(Optional.of(own)));
     }
 
     boolean awaitsPrimary() {

@@ -86,6 +86,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             var contradictions = new Contradictions(inventory.file(), errors);
             contradictions.check(declared.spec(), state, tenants, running);
             contradictions.checkUpstream(declared, state, nodes);
+SitePairs.contradiction(declared.spec(), current).ifPresent(rule -> contradictions.add(name.value(), "", rule));
             AdoptedSettings.contradictions(declared.spec(), state)
                     .forEach(rule -> contradictions.add(name.value(), "", rule));
             declared.spec()

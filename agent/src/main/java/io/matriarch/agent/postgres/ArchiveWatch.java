@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
@@ -62,8 +63,9 @@ final class ArchiveWatch {
     ArchiveReport asStandby(
             ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
         seen = Optional.empty();
-        var local = repositories.stream()
-                .filter(one -> !backups.isRemote(one.number()) && hasRoom.test(one.number()))
+        // The successor at the other site archives to another stanza.
+var isDemoted = SitePair.isIn(settings.cluster()) && settings.cluster().inside().upstream().isPresent();
+var local = repositories.stream().filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
                 .toList();
         if (!local.isEmpty()) {
             archiveOwed(settings, local);

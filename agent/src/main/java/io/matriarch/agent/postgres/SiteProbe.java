@@ -1,5 +1,11 @@
 package io.matriarch.agent.postgres;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import java.net.Socket;
+import java.util.stream.Stream;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -32,6 +38,7 @@ public final class SiteProbe implements AutoCloseable {
     private static final Duration HURRIED = Duration.ofMillis(50);
     private static final Duration LONGEST_HURRY = Duration.ofMinutes(1);
     private static final Duration SLOT_ROUND = Duration.ofSeconds(5);
+private static final Duration RESTARTPOINT = Duration.ofMinutes(10);
 
     /** Each refused login is a line in that server's log. */
     private static final Duration WHILE_REFUSED = Duration.ofSeconds(10);
@@ -127,10 +134,12 @@ public final class SiteProbe implements AutoCloseable {
                 .isEmpty()) {
             return SiteSlot.drop(connection);
         }
-        SiteSlot.keep(
-                connection,
-                own,
-                hosts.stream().flatMap(host -> host.last.stream()).toList());
+        var peers = hosts.stream().flatMap(host -> host.last.stream()).toList();
+SiteSlot.keep(connection, own, peers);
+if (SiteRecord.of(config.settings()).role() == SiteRole.STANDBY && peers.stream().anyMatch(own::lacksRestartpointOf)) {
+connection.setNetworkTimeout(Runnable::run, (int) RESTARTPOINT.toMillis());
+Sql.values(connection, "CHECKPOINT");
+}
         return true;
     }
 
@@ -150,6 +159,7 @@ public final class SiteProbe implements AutoCloseable {
         private final Thread thread = Thread.ofVirtual().name("site probe").unstarted(this::run);
         private volatile Optional<SiteQuery> last = Optional.empty();
         private int refusals;
+private Optional<List<Integer>> closedPorts = Optional.empty();
 
         Host(Upstream server) {
             this.server = server;
@@ -160,7 +170,7 @@ public final class SiteProbe implements AutoCloseable {
                 var session = Deadline.in(SESSION, ticker);
                 while (true) {
                     if (session.hasPassed() && !hurries()) {
-                        sql.hangUp();
+                        sql.hangUp(); closedPorts = Optional.empty();
                         session = Deadline.in(SESSION, ticker);
                     }
                     var _ = due.tryAcquire(ask(sql).toMillis(), TimeUnit.MILLISECONDS);
@@ -183,17 +193,27 @@ public final class SiteProbe implements AutoCloseable {
             if (!thread.isInterrupted()) {
                 listener.seen(
                         server.address(),
-                        found.map(peer -> peer.asPeer(server.address(), ServerSettings.of(config), ownLimits)),
+                        found.map(peer -> peer.asPeer(server.address(), ServerSettings.of(config), ownLimits, closedPorts.orElse(List.of()))),
                         answer.problem());
             }
-            refusals = answer instanceof Sql.Answer.Rejected<SiteQuery> ? Math.min(refusals + 1, QUICK_REFUSALS) : 0;
+            if (!hurries() && !closedPorts.equals(Optional.of(List.<Integer>of()))) {
+closedPorts = found.flatMap(SiteQuery::advert).filter(advert -> advert.clients().isPresent()).flatMap(SiteAdvert::poolerPort).map(port -> Stream.of(port, port + 1).filter(this::isClosed).toList());
+}
+refusals = answer instanceof Sql.Answer.Rejected<SiteQuery> ? Math.min(refusals + 1, QUICK_REFUSALS) : 0;
             if (refusals == QUICK_REFUSALS) {
                 return WHILE_REFUSED;
             }
             return hurries() ? HURRIED.multipliedBy(found.isPresent() ? 1 : 5) : USUAL;
         }
 
-        private boolean hurries() {
+        private boolean isClosed(int port) {
+try (var socket = new Socket()) {
+socket.connect(new InetSocketAddress(server.address().value(), port), (int) USUAL.toMillis());
+return false;
+} catch (IOException closed) { return true; }
+}
+
+private boolean hurries() {
             return hurry.filter(until -> !until.hasPassed()).isPresent();
         }
     }

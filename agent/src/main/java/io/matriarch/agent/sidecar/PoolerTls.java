@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.Certificate;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -92,7 +93,7 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
         var hasRule = pooler.access().stream()
                 .flatMap(access -> access.rules().stream())
                 .flatMap(rule -> rule.lines().stream())
-                .anyMatch(line -> line.type().equals("hostssl"));
+                .anyMatch(line -> line.type().equals("hostssl")) || (SitePair.isIn(config.settings()) && config.settings().value(NamedSetting.UPSTREAM_SSLMODE).orElseThrow().isEncrypted());
         var declared = pooler.encryption().orElse(issued().isPresent() ? Encryption.OFFERED : Encryption.DISABLED);
         return declared == Encryption.DISABLED && hasRule ? Encryption.OFFERED : declared;
     }

@@ -271,7 +271,9 @@ final class SidecarProcess {
     private void reloadPooler(Sidecar sidecar, PoolerConsole console) throws IOException {
         note(RELOADING);
         try {
-            console.tell(new PoolerReload(sidecar, console.ask("SHOW DATABASES")).commands());
+            var reload = new PoolerReload(sidecar, console.ask("SHOW DATABASES"));
+if (reload.onlyMovesToNextPort()) { console.awaitServerLogins(); }
+console.tell(reload.commands());
             StaleServerConnections.close(console, waiting);
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.

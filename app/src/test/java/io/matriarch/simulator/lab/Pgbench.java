@@ -18,10 +18,14 @@ final class Pgbench {
 
     private final AdoptionLab lab;
     private final String name;
+private final int clients;
     private final Child process;
 
     /** @param reconnects whether each transaction has a connection of its own */
-    Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects) {
+    Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects) { this(lab, name, host, port, reconnects, 1); }
+
+/** Several clients share the same rate. */
+Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects, int clients) { this.clients = clients;
         this.lab = lab;
         this.name = name;
         var script = lab.files().root().resolve(name + ".sql");
@@ -29,12 +33,12 @@ final class Pgbench {
                 .write(
                         script,
                         "insert into writes (client) values ('%s');\n\\sleep %d ms\n"
-                                .formatted(name, reconnects ? 100 : 10));
+                                .formatted(name, reconnects ? 100 : 10 * clients));
         var command = new ArrayList<>(List.of(
                 "env",
                 "PGPASSWORD=app-secret",
                 AdoptionLab.BIN + "/pgbench",
-                "-n",
+                "-n", "--client=" + clients,
                 "-T",
                 "900",
                 "-f",
@@ -54,7 +58,9 @@ final class Pgbench {
         process = lab.start(name, command);
     }
 
-    String name() {
+    int clients() { return clients; }
+
+String name() {
         return name;
     }
 

@@ -125,8 +125,8 @@ record Site(AdoptionLab lab, String name, int firstHost) {
         }
     }
 
-    /** Clients of port 5433: one that stays connected, and one that logs in for each write. */
-    List<Pgbench> writers(String label) throws InterruptedException {
+    /** Clients of port 5433: some that stay connected, and one that logs in for each write. */
+    List<Pgbench> writers(String label, int sessions) throws InterruptedException {
         var host = lab.address(firstHost + 1);
         lab.await(
                 "port 5433 of " + host,
@@ -137,7 +137,7 @@ record Site(AdoptionLab lab, String name, int firstHost) {
                         .strip()
                         .equals("f"));
         return List.of(
-                new Pgbench(lab, label + "-session", host, 5433, false),
+                new Pgbench(lab, label + "-session", host, 5433, false, sessions),
                 new Pgbench(lab, label + "-logins", host, 5433, true));
     }
 
@@ -150,7 +150,7 @@ record Site(AdoptionLab lab, String name, int firstHost) {
             // pgbench does not log the transaction in which it is stopped.
             assertThat(Integer.parseInt(
                             sql("select count(*) from writes where client = '%s'".formatted(writer.name()))))
-                    .isBetween(result.commits(), result.commits() + 1);
+                    .isBetween(result.commits(), result.commits() + writer.clients());
         }
     }
 }

@@ -62,9 +62,11 @@ final class SiteSwitchSystemIT {
         for (var rpo : List.of(0, 1 << 20)) {
             apply(rpo);
             for (var step = 0; step < KILLED_AT.size(); step += 2) {
-                var label = "%d-%d".formatted(rpo, step);
+                // More than a pool has connections.
+var clients = step == 0 ? 70 : 1;
+var label = "%d-%d".formatted(rpo, step);
                 var writers = Stream.concat(
-                                east.writers("east-" + label).stream(), west.writers("west-" + label).stream())
+                                east.writers("east-" + label, clients).stream(), west.writers("west-" + label, clients).stream())
                         .toList();
                 switchOver(east, west, KILLED_AT.get(step));
                 if (step == 0) {
@@ -82,7 +84,8 @@ final class SiteSwitchSystemIT {
                         east.sql(
                                 "select ssl from pg_stat_ssl join pg_stat_replication using (pid) where application_name like 'matriarch-site%'"))
                 .isEqualTo("t");
-        east.run("backup", east.name());
+        // The cluster may be taking one of its own.
+lab.await("a backup", () -> lab.matriarch("backup", east.name()).exitCode() == 0);
         east.run("drill", east.name());
         east.run("replay", east.name(), "--verify");
         east.run("sla");
@@ -117,7 +120,7 @@ final class SiteSwitchSystemIT {
 
     private String apply(int rpo) {
         var vars =
-                "pg_rpo: %d, pg_parameters: { shared_buffers: 32MB }, pg_upstream_sslmode: verify-full, pgbackrest_repo: { local: { path: %s/repository } }"
+                "pg_rpo: %d, pg_parameters: { shared_buffers: 32MB, max_connections: 200 }, pg_upstream_sslmode: verify-full, pgbackrest_repo: { local: { path: %s/repository } }"
                         .formatted(rpo, lab.files().nodes());
         return east.apply(east.group("", "pg_delay: 5s", vars)
                 + west.group("pg_upstream: " + east.address(), "pg_delay: 5s", vars));

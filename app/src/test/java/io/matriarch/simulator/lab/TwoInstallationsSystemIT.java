@@ -41,7 +41,7 @@ final class TwoInstallationsSystemIT {
                 .isEmpty();
         var directories = List.of(east.dataDirectories(), west.dataDirectories());
 
-        var writers = Stream.concat(east.writers("east").stream(), west.writers("west").stream())
+        var writers = Stream.concat(east.writers("east", 1).stream(), west.writers("west", 1).stream())
                 .toList();
         refuseAToken();
         west.run("site", "promote", west.name(), "--token", demote(east));
@@ -135,7 +135,8 @@ final class TwoInstallationsSystemIT {
     }
 
     private void disconnectBeyondTheSlot() throws InterruptedException {
-        var needed = "select count(*) from pg_ls_waldir() where name = '%s'"
+        lab.await("the slot to follow the other site", () -> east.sql("select restart_lsn >= redo_lsn from pg_replication_slots, pg_control_checkpoint() where slot_name = 'matriarch_site'").equals("t"));
+var needed = "select count(*) from pg_ls_waldir() where name = '%s'"
                 .formatted(east.sql("select pg_walfile_name(pg_current_wal_lsn())"));
         west.cutOff(net, east, true);
         lab.await(
@@ -205,7 +206,7 @@ final class TwoInstallationsSystemIT {
 
     private String apply(Site site, Site other, String upstream) {
         return site.apply(site.group(upstream, "", """
-                pg_rpo: 0, pg_rto: 15, pg_site_peer: %s, pg_site_hosts: '%s', pg_upstream_sslmode: require, patroni_password: rest-secret, \
+                pg_rpo: 0, pg_site_peer: %s, pg_site_hosts: '%s', pg_upstream_sslmode: require, patroni_password: rest-secret, \
                 pg_dbsu_password: super-secret, pg_replication_password: stream-secret, pgbackrest_repo: { local: { path: %s/repository } }, \
                 pg_parameters: { shared_buffers: 32MB, wal_keep_size: 32MB, max_slot_wal_keep_size: 192MB }""".formatted(
                         other.name(), other.addresses(), lab.files().nodes())));
