@@ -12,6 +12,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -73,6 +74,7 @@ final class OperationWalkTest {
                 new ClusterCommand.Backup(BackupType.FULL),
                 new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.Site(new SiteRequest.Demote(false, false), false),
                 new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false),
                 UPGRADE,
                 CONFIRM,

@@ -482,7 +482,8 @@ public final class Scene {
                 last.probe(),
                 last.awaitsFirstWrite(),
                 Optional.empty(),
-                Optional.of(storage));
+                Optional.of(storage),
+                last.site());
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

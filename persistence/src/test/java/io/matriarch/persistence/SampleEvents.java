@@ -68,6 +68,9 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -97,6 +100,10 @@ import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.internal.site.SiteSwitch;
+import io.matriarch.protocol.internal.site.SiteToken;
 import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -326,6 +333,23 @@ public final class SampleEvents {
                         CLUSTER.instance(9), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), at(31)),
                 new PageDamageChanged(CLUSTER.instance(9), Optional.of("checksum failure in database app"), at(31)),
                 new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(31)),
+                new SiteRoleChanged(
+                        new SiteRecord(1, SiteRole.DEMOTED, Optional.of(siteToken())),
+                        Optional.of(new Timeline(8)),
+                        "pg-test-1 has stopped",
+                        at(31)),
+                new SiteSwitchAdvanced(
+                        new SiteSwitch(
+                                operation(30),
+                                SiteSwitch.Phase.WITHDRAWING,
+                                at(31),
+                                true,
+                                new Epoch(9),
+                                Optional.of(siteToken()),
+                                Optional.of("pg-west was not promoted in time")),
+                        "asking pg-west to refuse the token",
+                        at(31)),
+                new SiteSwitchEnded(operation(30), false, "the site switch was aborted", at(31)),
                 new ClusterRemovalStarted(operation(7), false, at(31)),
                 new ClusterRemoved(operation(7), false, at(32)));
     }
@@ -533,5 +557,16 @@ public final class SampleEvents {
                 List.of("assertion 1 in database app is not true"),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    private static SiteToken siteToken() {
+        return new SiteToken(
+                operation(30),
+                1,
+                new ClusterName("pg-west"),
+                new SystemIdentifier("7268616322854375442"),
+                new Timeline(6),
+                Lsn.parse("16/B374D848"),
+                new Timeline(8));
     }
 }

@@ -63,6 +63,9 @@ import io.matriarch.protocol.event.ScheduleCancelled;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.event.ScheduleSkipped;
 import io.matriarch.protocol.event.ScheduleTriggered;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
@@ -85,6 +88,9 @@ import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
@@ -333,6 +339,25 @@ final class RandomEvents {
             case 64 -> new PageDamageChanged(d.id(), Optional.of("checksum failure"), d.at());
             case 65 -> new SystemRestored(d.operationId(), d.id(), new SystemIdentifier("14"), 14, d.at());
             case 66 -> new DiskStageReached(d.id(), new DiskStep(DiskStep.Stage.FILLING, "low", d.at()), d.at());
+            case 67 ->
+                new SiteSwitchAdvanced(
+                        new SiteSwitch(
+                                d.operationId(),
+                                SiteSwitch.Phase.values()[d.second() % SiteSwitch.Phase.values().length],
+                                d.at(),
+                                true,
+                                d.epochOf(),
+                                Optional.empty(),
+                                Optional.empty()),
+                        "next",
+                        d.at());
+            case 68 -> new SiteSwitchEnded(d.operationId(), true, "done", d.at());
+            case 69 ->
+                new SiteRoleChanged(
+                        SiteRecord.of(d.other(), SiteRole.values()[d.second() % SiteRole.values().length]),
+                        Optional.of(d.timeline()),
+                        "switched",
+                        d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }
