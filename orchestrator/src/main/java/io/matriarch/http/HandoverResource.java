@@ -32,6 +32,9 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.InstantSource;
 import java.util.List;
@@ -41,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Adoption and release. The hosts are examined first, so that a refusal has changed nothing. */
 final class HandoverResource {
@@ -185,9 +189,23 @@ final class HandoverResource {
         return gateway.view(name).thenCompose(view -> {
             var state = view.orElseThrow(() -> Journal.noSuchCluster(name)).state();
             var dryRun = request.dryRun().orElse(false);
+            if (SiteRecord.of(state.settings()).role() == SiteRole.FENCED && command.toPatroni()) {
+                throw refused(new Refusal.NotReady(
+                        name,
+                        "it is fenced, and Patroni could discard the WAL that the other site lacks; run `matriarch site rejoin %s` first"
+                                .formatted(name)));
+            }
+            var ofSite = SitePair.of(state.settings())
+                    .map(pair ->
+                            "The pair with %s ends: nothing switches or fences this cluster any more. Drop the replication slot %s wherever it remains."
+                                    .formatted(pair.peer(), SitePair.SLOT));
             var steps = steps(state, command, dryRun);
             return examined(() -> planner.release(state, command.toPatroni())).thenCompose(notes -> {
-                var body = body(name, members(state), steps, notes);
+                var body = body(
+                        name,
+                        members(state),
+                        steps,
+                        Stream.concat(notes.stream(), ofSite.stream()).toList());
                 return dryRun
                         ? CompletableFuture.completedStage(Answers.json(200, body))
                         : execute(name, command, body, by);

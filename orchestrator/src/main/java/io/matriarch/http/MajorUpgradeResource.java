@@ -5,10 +5,13 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
 import io.matriarch.http.wire.Shown;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Starts, confirms and rolls back a major upgrade. */
 final class MajorUpgradeResource {
@@ -47,13 +50,18 @@ final class MajorUpgradeResource {
                 .flatMap(state -> state.instances().values().stream())
                 .map(instance -> instance.spec().address())
                 .toList();
-        return states.stream()
+        var otherSite = states.stream()
+                .filter(state -> state.name().equals(call.cluster()))
+                .flatMap(state -> SitePair.of(state.settings()).stream())
+                .map(SitePair::peer);
+        var standbys = states.stream()
                 .filter(state -> state.upstream()
                         .filter(upstream -> hosts.contains(upstream.address()))
                         .isPresent())
-                .map(state -> (call.caller().mayAccess(state.name())
-                                ? "the standby cluster " + state.name()
-                                : "a standby cluster")
+                .map(ClusterState::name);
+        return Stream.concat(standbys, otherSite)
+                .distinct()
+                .map(name -> (call.caller().mayAccess(name) ? "the standby cluster " + name : "a standby cluster")
                         + " cannot follow the new version, and has to be created again")
                 .toList();
     }

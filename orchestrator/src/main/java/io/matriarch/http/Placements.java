@@ -58,7 +58,13 @@ final class Placements {
         ADDRESS,
         SSH,
         VIRTUAL_IP,
-        UPSTREAM
+        UPSTREAM,
+        OTHER_SITE;
+
+        /** False for a host that the cluster only connects to. */
+        boolean occupies() {
+            return this != UPSTREAM && this != OTHER_SITE;
+        }
     }
 
     /** @param port {@code ansible_port}: forwarded ports of one address lead to different hosts */
@@ -89,6 +95,7 @@ final class Placements {
                 case SSH -> owner + ".ansible_host";
                 case VIRTUAL_IP -> owner + ".pg_vip_address";
                 case UPSTREAM -> owner + ".pg_upstream";
+                case OTHER_SITE -> owner + ".pg_site_hosts";
             };
         }
 
@@ -238,7 +245,7 @@ final class Placements {
         taken.removeIf(request.releases().and(claim -> !frozen.contains(claim.cluster())));
         taken.addAll(earlier);
         taken.addAll(request.claims());
-        taken.removeIf(claim -> claim.use() == Use.UPSTREAM);
+        taken.removeIf(claim -> !claim.use().occupies());
         var addresses = aliases.addresses(
                 Stream.concat(added.stream(), taken.stream()).map(Claim::host).toList());
         var byAlias = new TreeMap<String, List<Claim>>();
@@ -252,7 +259,7 @@ final class Placements {
                     .filter(claim::excludes)
                     .toList();
             requireScope(request.caller(), claim, others, addresses.containsKey(claim.host()));
-            if (claim.use() != Use.UPSTREAM && !others.isEmpty()) {
+            if (claim.use().occupies() && !others.isEmpty()) {
                 conflicts.add(new Conflict(
                         claim.path(), claim.host(), others.getFirst().occupant()));
             }
@@ -282,8 +289,10 @@ final class Placements {
     }
 
     private static Stream<Claim> claims(ClusterName cluster, ClusterSettings settings, Stream<InstanceSpec> instances) {
+        var otherSite = settings.value(NamedSetting.SITE_HOSTS).orElse(List.of()).stream()
+                .map(host -> new Claim(cluster, Optional.empty(), Use.OTHER_SITE, host, Optional.empty()));
         return Stream.concat(
-                instances.flatMap(instance -> claims(instance, settings)),
+                Stream.concat(instances.flatMap(instance -> claims(instance, settings)), otherSite),
                 settings.around().virtualAddress().map(vip -> claim(cluster, Use.VIRTUAL_IP, vip.address())).stream());
     }
 

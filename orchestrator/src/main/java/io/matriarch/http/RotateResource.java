@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.secret.SystemPasswords;
 import io.matriarch.secret.internal.SecretRevisions;
 import java.util.ArrayList;
@@ -69,6 +70,11 @@ final class RotateResource {
                 .forEach(standby -> objections.add(
                         "the standby cluster %s streams from %s with its passwords, and could not reconnect; promote or remove it first"
                                 .formatted(standby.name(), cluster.name())));
+        SitePair.of(cluster.settings())
+                .filter(_ -> objections.isEmpty())
+                .ifPresent(pair -> objections.add(
+                        "%s at the other site logs in with the passwords of %s, and could not reconnect; end the pair with pg_site_peer: none first"
+                                .formatted(pair.peer(), cluster.name())));
         return objections;
     }
 }

@@ -82,13 +82,18 @@ class PlacementsTest {
     @Test
     void aLimitedTokenIsRefusedAndNotToldWhoseHostItIs() {
         for (var variables : List.of(
-                "ansible_host: db1", "ansible_host: '10.1'", "pg_upstream: 10.0.0.9", VIP.formatted("10.0.0.1"))) {
+                "ansible_host: db1",
+                "ansible_host: '10.1'",
+                "pg_upstream: 10.0.0.9",
+                "pg_site_peer: far, pg_site_hosts: '10.0.0.50,10.0.0.1'",
+                VIP.formatted("10.0.0.1"))) {
             assertThatThrownBy(() -> conflicts(variables))
                     .as(variables)
                     .hasMessageContaining("a host of another cluster; token")
                     .hasMessageNotContaining("theirs");
         }
         assertThat(conflicts("ansible_host: db2")).isEmpty();
+        assertThat(conflicts("pg_site_peer: far, pg_site_hosts: 10.0.0.50")).isEmpty();
     }
 
     @Test
