@@ -41,6 +41,21 @@ export interface InstanceDetails {
   slot_warnings: string[];
 }
 
+export interface Site {
+  cluster: string;
+  role: string;
+  generation: number;
+  peer: string;
+  bothChecked: boolean;
+  streaming: boolean;
+  lagBytes?: number;
+  lagSeconds?: number;
+  token?: string;
+  switchAccepted: boolean;
+  refusals: string[];
+  problems: string[];
+}
+
 export interface Service {
   service: string;
   port: number;
@@ -70,7 +85,7 @@ export interface Replayed {
     lifecycle: string;
     paused: boolean;
     epoch: number;
-    settings: { databases: { name: string; owner?: string }[] };
+    settings: { databases: { name: string; owner?: string }[]; named?: Partial<Record<string, string>> };
     instances: Record<string, InstanceState>;
     leader?: { instance: string; timeline: number };
     change?: { kind: string; to?: string };

@@ -13,6 +13,7 @@ import { type LagSample, WINDOW_SECONDS } from "./lag";
 import { LagPlot } from "./LagPlot";
 import { Operations } from "./Operations";
 import { Backups, PendingRestarts, Services, Slots } from "./panels";
+import { SiteCard } from "./SiteCard";
 import { Topology } from "./Topology";
 
 const RECENT_EVENTS = 6;
@@ -33,6 +34,7 @@ export function Overview({ cluster, samples, button }: Props) {
     keepPrevious: true,
   });
   const nodes = liveNodes(cluster, state);
+  const { pg_site_hosts: siteHosts, pg_site_peer: sitePeer = "none" } = state?.settings.named ?? {};
   return (
     <>
       <div className="columns">
@@ -42,6 +44,7 @@ export function Overview({ cluster, samples, button }: Props) {
         <RiskCard cluster={cluster} />
       </div>
       <Operations cluster={cluster} button={button} />
+      {siteHosts && sitePeer !== "none" && state?.leader && <SiteCard cluster={cluster} />}
       <Card title="Instances">
         <Table columns={["Instance", "Role", "State", "Address", "Timeline", "Lag", "Notes", "Actions"]}>
           {cluster.rows.map((row) => (

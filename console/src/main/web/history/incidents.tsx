@@ -8,6 +8,7 @@ import { clusterLink } from "../shell/location";
 
 export function toneOfIncident({ kind, outcome }: Incident): Tone {
   if (kind === "commit-wait" || kind === "writes-refused" || outcome === "rolled-back") return "critical";
+  if (kind === "site-fence" || kind === "site-promotion") return "critical";
   if (kind === "failure" || kind === "manual-failover") return outcome === "recovered" ? "warning" : "critical";
   return outcome === "aborted" || outcome === "interrupted" ? "warning" : "neutral";
 }
