@@ -3,7 +3,7 @@ groups:
   - name: matriarch
     rules:
       - alert: ClusterWithoutLeader
-        expr: max by (cls) (patroni_primary) == 0
+        expr: max by (cls) (patroni_primary) == 0 unless max by (cls) (patroni_standby_leader) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -75,6 +75,22 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} could not fail over automatically now"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+
+      - alert: SiteLinkBroken
+        expr: max by (cls) (matriarch_risk_findings{about="site-link"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "No WAL is streamed between {{ $labels.cls }} and its other site"
+          description: "Run `matriarch site status {{ $labels.cls }}` for the lag and the reason."
+
+      - alert: SiteNeedsOperator
+        expr: max by (cls) (matriarch_risk_findings{about="site-role"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cls }} is fenced, or both sites accept writes, or neither does"
+          description: "Run `matriarch risk {{ $labels.cls }}` for which it is."
 
       - alert: NoStandbyInOtherZone
         expr: max by (cls) (matriarch_risk_findings{about="zones"}) > 0

@@ -33,7 +33,10 @@ final class EventPrinter {
     void print(String prefix, JsonNode body) {
         var event = EventBody.read(body);
         shell.say(prefix + event.map(narrator::sentence).orElseGet(() -> ofAnotherVersion(body)));
-        event.map(EventSentences::details).orElse(List.of()).forEach(line -> shell.say(INDENT + line));
+        event.filter(known -> !narrator.isSiteTransition(known))
+                .map(EventSentences::details)
+                .orElse(List.of())
+                .forEach(line -> shell.say(INDENT + line));
     }
 
     private static String ofAnotherVersion(JsonNode body) {

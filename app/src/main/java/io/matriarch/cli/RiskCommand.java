@@ -89,6 +89,17 @@ final class RiskCommand extends ClientCommand {
                                         Amounts.bytes(proof.bytes()),
                                         Amounts.bytes(proof.walBytes()),
                                         Amounts.duration(proof.restoreSeconds()))));
+        risk.site()
+                .ifPresent(site -> lines.add("  site: %s in generation %d, paired with %s; lag %s, %s; %s"
+                        .formatted(
+                                site.role(),
+                                site.generation(),
+                                site.peer(),
+                                site.lagBytes().map(Amounts::bytes).orElse("bytes unknown"),
+                                site.lagSeconds().map(RiskCommand::estimate).orElse("seconds unknown"),
+                                site.refusal()
+                                        .map("a switch would be refused: "::concat)
+                                        .orElse("this cluster is ready for a switch"))));
         risk.primary().ifPresent(primary -> {
             lines.add("");
             lines.add("If the host of %s were lost now:".formatted(primary));

@@ -6,8 +6,11 @@ import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.EventBody;
 import io.matriarch.http.wire.internal.SiteBody;
 import io.matriarch.http.wire.internal.SiteRequests;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.site.SiteRole;
 import java.time.Duration;
 import java.util.List;
@@ -321,6 +324,25 @@ final class SiteCommand extends CommandGroup {
         List<String> prepare(ServerClient server, AnswerBody preview) {
             return reasonIn(preview).map(reason -> "%s becomes the standby: %s".formatted(cluster, reason)).stream()
                     .toList();
+        }
+
+        @Override
+        void follow(SiteStory story) {
+            super.follow(story);
+            var kept = story.events()
+                    .flatMap(event -> quarantineIn(event).stream())
+                    .toList();
+            (kept.isEmpty() ? List.of("no member has reported any") : kept)
+                    .forEach(line -> progress().say("quarantine: " + line));
+        }
+
+        private static Optional<String> quarantineIn(ClusterEvent event) {
+            return event instanceof InstanceRebuildStarted started
+                            && started.rebuild().method() == Rebuild.Method.REWIND
+                    ? started.rebuild()
+                            .wal()
+                            .map(wal -> "%s, in <base>/%s/quarantine".formatted(wal.words(), started.instance()))
+                    : Optional.empty();
         }
     }
 }

@@ -11,9 +11,10 @@ import java.util.Optional;
  *
  * @param id the sequence number of its first event
  * @param kind {@code failure}, {@code manual-failover}, {@code switchover}, {@code restart}, {@code restore}, {@code promotion},
- *     {@code upgrade}, {@code rollback}, {@code commit-wait} or {@code writes-refused}
+ *     {@code upgrade}, {@code rollback}, {@code commit-wait}, {@code writes-refused}, {@code site-switch},
+ *     {@code site-promotion} or {@code site-fence}
  * @param outcome {@code in-progress}, {@code failed-over}, {@code switched-over}, {@code restarted}, {@code recovered}, {@code restored},
- *     {@code promoted}, {@code upgraded}, {@code rolled-back}, {@code aborted}, or {@code interrupted} by a removal or an adoption
+ *     {@code promoted}, {@code upgraded}, {@code rolled-back}, {@code fenced}, {@code aborted}, or {@code interrupted} by a removal or an adoption
  * @param newPrimary absent unless another instance became primary
  * @param decidedBy {@code orchestrator}, or the instances whose agents decided
  * @param requested by whom and why, where a command began or decided it

@@ -34,6 +34,7 @@ final class IncidentDetails {
     static Explanation of(IncidentEvents events, List<String> firstNotes, Instant now, Optional<Overrides> whatIf) {
         var incident = IncidentSummary.of(events, now);
         var decisions = events.steps().stream()
+                .filter(step -> !SiteIncident.isDemotion(step.event(), events))
                 .flatMap(step -> Ruling.of(step.event()).map(ruling -> DecisionReport.of(step, ruling)).stream())
                 .toList();
         var notes = new ArrayList<>(firstNotes);
@@ -104,6 +105,7 @@ final class IncidentDetails {
 
     private static Optional<String> whyNoFailover(IncidentEvents events, Incident incident) {
         if (events.newPrimary().isPresent()
+                || events.kind().isOfSite()
                 || events.events(LeaderSuspected.class).isEmpty()) {
             return Optional.empty();
         }
@@ -176,6 +178,10 @@ final class IncidentDetails {
         if (!incident.outage().confirmed()) {
             notes.add("Only the contact with the agent of %s was lost. PostgreSQL may have served clients throughout."
                     .formatted(old));
+        }
+        if (events.kind().isOfSite() && events.before().isStandby()) {
+            notes.add(
+                    "The outage counts from this cluster's first step. Writes stopped earlier, at the other site, whose journal has that time.");
         }
         var mayHaveDiverged = events.newPrimary().isPresent()
                 && UpgradeIncident.lastStart(events).isEmpty()

@@ -25,6 +25,8 @@ import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverStarted;
@@ -61,7 +63,14 @@ final class IncidentEvents {
         UPGRADE,
         ROLLBACK,
         COMMIT_WAIT,
-        WRITES_REFUSED;
+        WRITES_REFUSED,
+        SITE_SWITCH,
+        SITE_PROMOTION,
+        SITE_FENCE;
+
+        boolean isOfSite() {
+            return this == SITE_SWITCH || this == SITE_PROMOTION || this == SITE_FENCE;
+        }
 
         /** Whether the primary runs throughout, and only its writes are held up. */
         boolean isWait() {
@@ -82,6 +91,8 @@ final class IncidentEvents {
                         case FailoverStarted e -> isRequested(e.evidence()) ? MANUAL_FAILOVER : FAILURE;
                         case SwitchoverStarted _ -> SWITCHOVER;
                         case PromotionStarted _ -> PROMOTION;
+                        case SiteSwitchAdvanced _, SiteRoleChanged _ ->
+                            SiteIncident.begunBy(event, before).orElse(null);
                         case MajorUpgradeAdvanced e when e.phase() == UpgradePhase.STOPPING -> UPGRADE;
                         case MajorUpgradeAdvanced e when e.phase() == UpgradePhase.ROLLING_BACK -> ROLLBACK;
                         case InstanceHealthChanged e
@@ -103,13 +114,14 @@ final class IncidentEvents {
         }
     }
 
-    private final Kind kind;
+    private Kind kind;
     private final ClusterState before;
     private final List<Step> steps = new ArrayList<>();
     private final SortedMap<InstanceId, QuarantinedWal> quarantine = new TreeMap<>();
     private final SortedMap<InstanceId, Rebuild> rebuilds = new TreeMap<>();
     private Optional<Lsn> reliedOn = Optional.empty();
     private Timeline timeline;
+    private Timeline written;
     private Optional<Step> rejoin = Optional.empty();
     private InstanceId primary;
     private boolean open = true;
@@ -121,6 +133,7 @@ final class IncidentEvents {
         this.before = before;
         primary = oldPrimary();
         timeline = leader().timeline();
+        written = timeline;
     }
 
     void add(Step step, ClusterState after) {
@@ -128,13 +141,24 @@ final class IncidentEvents {
         primary = after.leader().map(Leadership::instance).orElse(primary);
         reliedOn = after.leader().flatMap(Leadership::begins);
         timeline = after.leader().map(Leadership::timeline).orElse(timeline);
-        open = !isInterrupted() && !(isSettled(after) && acknowledges(after));
+        written = after.isStandby() ? written : timeline;
+        open = !isInterrupted() && !SiteIncident.handsOver(step.event()) && !(isSettled(after) && acknowledges(after));
         if (kind == Kind.WRITES_REFUSED
                 && step.event() instanceof DiskStageReached e
                 && e.instance().equals(oldPrimary())
                 && e.step().stage() == DiskStep.Stage.WRITES_RESUMED) {
             endAt(e.step().at());
         }
+    }
+
+    /** A failure that ends with another role of the site, or a switch that is forced, stays one incident with one outage. */
+    void turnsInto(Kind other) {
+        kind = other;
+    }
+
+    /** The last timeline on which the cluster had a primary. */
+    Timeline written() {
+        return written;
     }
 
     void endAt(Instant at) {
@@ -175,6 +199,7 @@ final class IncidentEvents {
                         .filter(task -> task.kind() == TaskKind.RESTART)
                         .isPresent();
         return !restarts
+                && !(kind.isOfSite() && (state.siteSwitch().isPresent() || (last().event() instanceof SiteRoleChanged)))
                 && state.change().isEmpty()
                 && state.suspicion().isEmpty()
                 && state.leader()
@@ -316,6 +341,7 @@ final class IncidentEvents {
                     case FailoverStarted e
                     when e.restored().isPresent() || !e.from().equals(Optional.of(e.to())) -> e.failedAt();
                     case SwitchoverPrepared e -> e.at();
+                    case ClusterEvent e when SiteIncident.stopsWrites(e) -> e.at();
                     case DiskStageReached e
                     when step.equals(first()) ->
                         Collections.max(List.of(e.step().at(), leader().since()));

@@ -11,9 +11,11 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceRebuildStarted;
+import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.recovery.internal.TimelineLog;
 import io.matriarch.text.Amounts;
@@ -83,6 +85,7 @@ public final class IncidentLog {
             IncidentEvents.Kind.begunBy(event, before)
                     .ifPresent(kind -> incidents.add(new IncidentEvents(kind, before)));
         }
+        SiteIncident.begunBy(event, before).ifPresent(kind -> open().ifPresent(incident -> incident.turnsInto(kind)));
         open().ifPresent(incident -> incident.add(step, state));
         if (event instanceof InstanceJoined joined) {
             noteRejoin(step, joined);
@@ -93,11 +96,39 @@ public final class IncidentLog {
             noteRebuild(refused.instance(), refused.rebuild());
         } else if (event instanceof FailoverCompleted completed) {
             recovered(completed.leader());
+        } else if (event instanceof SiteSwitchEnded ended && ended.succeeded()) {
+            endOfWrites().ifPresent(incident -> incident.rejoined(step));
         }
+    }
+
+    /** The incident since which this cluster is the standby site. */
+    private Optional<IncidentEvents> endOfWrites() {
+        return incidents.reversed().stream()
+                .takeWhile(incident ->
+                        state.isStandby() && !incident.first().event().at().isBefore(managedSince.orElse(Instant.MIN)))
+                .filter(SiteIncident::endsWrites)
+                .findFirst();
+    }
+
+    /** That incident, if it gave up WAL of {@code timeline}. A site that was cut off may have written several. */
+    private Optional<IncidentEvents> endOfWrites(Timeline timeline) {
+        return endOfWrites()
+                .filter(incident -> incident.kind() == IncidentEvents.Kind.SITE_FENCE
+                        ? timeline.compareTo(incident.written()) <= 0
+                        : timeline.equals(incident.written()));
     }
 
     /** Discarded WAL belongs to the incident that ended its timeline. What a primary has lost of its own timeline belongs to the last one. */
     private void noteRebuild(InstanceId instance, Rebuild rebuild) {
+        var ofSite = rebuild.wal()
+                .map(wal -> endOfWrites(wal.timeline()))
+                .orElseGet(() -> endOfWrites()
+                        .filter(incident -> incident.kind() == IncidentEvents.Kind.SITE_FENCE
+                                && incident.rejoin().isEmpty()));
+        if (ofSite.isPresent()) {
+            ofSite.get().rebuilt(instance, rebuild);
+            return;
+        }
         var since = managedSince.orElse(Instant.MIN);
         rebuild.wal()
                 .flatMap(wal -> incidents.reversed().stream()
@@ -142,9 +173,10 @@ public final class IncidentLog {
                 .findFirst()
                 .ifPresent(incident -> incident.rejoined(step));
         joined.quarantined()
-                .ifPresent(wal -> replaced.stream()
-                        .filter(incident -> incident.leader().timeline().compareTo(wal.timeline()) <= 0)
-                        .findFirst()
+                .ifPresent(wal -> endOfWrites(wal.timeline())
+                        .or(() -> replaced.stream()
+                                .filter(incident -> incident.leader().timeline().compareTo(wal.timeline()) <= 0)
+                                .findFirst())
                         .ifPresent(incident -> incident.quarantined(joined.instance(), wal)));
     }
 

@@ -27,6 +27,12 @@ final class IncidentLoss {
     private IncidentLoss() {}
 
     static Incident.Loss of(IncidentEvents events) {
+        if (events.kind() == IncidentEvents.Kind.SITE_PROMOTION) {
+            return SiteIncident.forcedLoss(events);
+        }
+        if (SiteIncident.endsWrites(events)) {
+            return ofFormerSite(events);
+        }
         var ofUpgrade = UpgradeIncident.loss(events);
         if (ofUpgrade.isPresent()) {
             return ofUpgrade.get();
@@ -59,6 +65,17 @@ final class IncidentLoss {
                         .mapToLong(loss -> loss.atMostBytes().orElseThrow())
                         .sum());
         return measured(events, new PossibleLoss(known, atMost));
+    }
+
+    /** A demoted site has WAL to discard only if the other one was promoted by force. */
+    private static Incident.Loss ofFormerSite(IncidentEvents events) {
+        if (!events.rebuilds().isEmpty() || !events.quarantine().isEmpty()) {
+            return measured(events, new PossibleLoss(0, Optional.empty()));
+        }
+        return events.kind() == IncidentEvents.Kind.SITE_FENCE
+                        && events.rejoin().isEmpty()
+                ? unknown("the commits that the other site lacks; `matriarch site rejoin` counts them")
+                : none("none");
     }
 
     /** The decisions by which another instance became primary. One that took the leader key late is confirmed by a decision without a lag. */

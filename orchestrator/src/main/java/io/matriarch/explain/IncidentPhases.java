@@ -14,6 +14,8 @@ import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationAbandoned;
 import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
@@ -101,6 +103,11 @@ final class IncidentPhases {
                         new Mark(at, "restart", "shutdown and start of " + e.instance());
                     case RevocationStarted _ ->
                         new Mark(at, DETACH, "until enough synchronous standbys had detached from the old primary");
+                    case SiteSwitchAdvanced e ->
+                        new Mark(at, Figures.word(e.step().phase()), e.summary());
+                    case SiteRoleChanged e
+                    when SiteIncident.stopsWrites(e) -> new Mark(at, "fence", "until the primary was a standby leader");
+                    case FailoverStarted e when SiteIncident.isDemotion(e, events) -> null;
                     case FailoverStarted e
                     when isAborted(e, events) ->
                         new Mark(at, PROMOTE, "attempt to promote %s, which was aborted".formatted(e.to()));

@@ -70,6 +70,10 @@ final class IncidentSummary {
             case RESTORE -> unaborted ? "restored" : replaced ? "failed-over" : "aborted";
             case UPGRADE -> replaced ? "failed-over" : UpgradeIncident.isUpgraded(events) ? "upgraded" : "aborted";
             case COMMIT_WAIT, WRITES_REFUSED -> "recovered";
+            case SITE_SWITCH ->
+                SiteIncident.isSwitched(events) ? "switched-over" : replaced ? "failed-over" : "aborted";
+            case SITE_PROMOTION -> "promoted";
+            case SITE_FENCE -> "fenced";
             case PROMOTION -> replaced ? "failed-over" : "promoted";
             case SWITCHOVER ->
                 !replaced
@@ -103,11 +107,15 @@ final class IncidentSummary {
             case COMMIT_WAIT -> "commits on %s waited for a synchronous standby".formatted(old);
             case WRITES_REFUSED -> "%s refused writes because a disk was almost full".formatted(old);
             case PROMOTION -> "promotion of the standby leader " + old;
+            case SITE_SWITCH, SITE_PROMOTION, SITE_FENCE -> SiteIncident.title(events);
         };
         return switch (outcome) {
             case "in-progress" -> what + ", not resolved yet";
             case "interrupted" -> what + ", whose end is not in the journal";
-            case "aborted" -> "%s was aborted; %s remains primary".formatted(what, old);
+            case "aborted" ->
+                events.kind().isOfSite()
+                        ? what + " was aborted"
+                        : "%s was aborted; %s remains primary".formatted(what, old);
             case "recovered" ->
                 events.kind().isWait() ? what : "%s was suspected and recovered; no failover".formatted(old);
             case "restarted" ->
@@ -115,17 +123,26 @@ final class IncidentSummary {
                         ? what
                         : "%s crashed and was restarted in place; no failover".formatted(old);
             case "restored" -> "%s: %s is primary with the restored data".formatted(what, next);
-            case "promoted", "upgraded" -> what;
+            case "promoted", "upgraded", "fenced" -> what;
             case "rolled-back" ->
                 (events.kind() == IncidentEvents.Kind.ROLLBACK ? "%s to %s" : "%s ended in a rollback to %s")
                         .formatted(what, next);
-            case "switched-over" -> "%s to %s".formatted(what, next);
+            case "switched-over" -> events.kind().isOfSite() ? what : "%s to %s".formatted(what, next);
             default ->
                 switch (events.kind()) {
                     case FAILURE -> "failover from %s to %s".formatted(old, next);
                     case MANUAL_FAILOVER -> "%s to %s".formatted(what, next);
-                    case SWITCHOVER, RESTART, RESTORE, PROMOTION, UPGRADE, ROLLBACK, COMMIT_WAIT, WRITES_REFUSED ->
-                        "%s ended in a failover to %s".formatted(what, next);
+                    case SWITCHOVER,
+                            RESTART,
+                            RESTORE,
+                            PROMOTION,
+                            UPGRADE,
+                            ROLLBACK,
+                            COMMIT_WAIT,
+                            WRITES_REFUSED,
+                            SITE_SWITCH,
+                            SITE_PROMOTION,
+                            SITE_FENCE -> "%s ended in a failover to %s".formatted(what, next);
                 };
         };
     }
@@ -167,7 +184,7 @@ final class IncidentSummary {
                     SwitchoverLeaderStopped _ -> true;
             case MajorUpgradeAdvanced e -> e.phase().isOffline();
             case InstanceTaskStarted e -> e.kind() == TaskKind.RESTART;
-            default -> false;
+            default -> SiteIncident.stopsWrites(event);
         };
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.explain.internal.SiteSummary;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.List;
@@ -33,9 +34,10 @@ public record Risk(
         Optional<Long> rpoBytes,
         List<Finding> findings,
         List<DecisionReport.Candidate> candidates,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Proof> lastProof) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Proof> lastProof,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSummary> site) {
 
-    /** Without a drill. */
+    /** Without a drill and another site. */
     public Risk(
             String cluster,
             String level,
@@ -62,6 +64,7 @@ public record Risk(
                 rpoBytes,
                 findings,
                 candidates,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -122,6 +125,7 @@ public record Risk(
                 rpoBytes,
                 findings,
                 List.of(),
-                lastProof);
+                lastProof,
+                site);
     }
 }

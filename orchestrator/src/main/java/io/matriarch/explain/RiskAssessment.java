@@ -2,6 +2,7 @@ package io.matriarch.explain;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.explain.internal.SiteSummary;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
@@ -76,6 +77,7 @@ public final class RiskAssessment {
         var integrity = new IntegrityRisk(state, RecordedObservations.restore(live.observed()), live.at());
         findings.addAll(integrity.findings());
         live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(state.settings(), disks)));
+        live.site().flatMap(site -> SiteRisk.of(state.name(), site)).ifPresent(findings::add);
         findings.sort(Comparator.comparing(finding -> !finding.prevents()));
         var loss = successor.map(_ -> ruling.loss().orElse(PossibleLoss.NONE));
         return new Risk(
@@ -92,7 +94,8 @@ public final class RiskAssessment {
                 List.copyOf(findings),
                 DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed()))
                         .candidates(),
-                integrity.proof());
+                integrity.proof(),
+                live.site().map(SiteSummary::of));
     }
 
     private void findObstacles(Ruling ruling, InstanceId primary) {

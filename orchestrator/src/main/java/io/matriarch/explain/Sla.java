@@ -85,6 +85,8 @@ public record Sla(
         return !incident.kind().equals("failure")
                 && !incident.kind().equals("commit-wait")
                 && !incident.kind().equals("writes-refused")
+                && !incident.kind().equals("site-promotion")
+                && !incident.kind().equals("site-fence")
                 && !incident.outcome().equals("failed-over");
     }
 }

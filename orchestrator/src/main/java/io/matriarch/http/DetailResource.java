@@ -4,6 +4,7 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.http.wire.HistoryLineBody;
 import io.matriarch.http.wire.InstanceBody;
+import io.matriarch.story.EventNarrator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 final class DetailResource {
 
     private static final int MOST_LINES = 1_000;
+
+    /** Read before a page, because the words for an event can depend on earlier ones. */
+    private static final int CONTEXT_EVENTS = 20;
 
     private final ClusterGateway gateway;
     private final Journal journal;
@@ -37,9 +41,15 @@ final class DetailResource {
         var cluster = call.allowing("from", "limit").cluster();
         var from = call.number("from", 1, Long.MAX_VALUE, 1);
         var limit = (int) call.number("limit", 1, MOST_LINES, MOST_LINES);
+        var earlier = (int) Math.min(CONTEXT_EVENTS, from - 1);
+        var narrator = new EventNarrator();
         return journal.requireKnown(cluster)
-                .thenCompose(_ -> journal.read(cluster, from, limit))
+                .thenCompose(_ -> journal.read(cluster, from - earlier, limit + earlier))
                 .thenApply(entries -> Answers.json(
-                        200, entries.stream().map(HistoryLineBody::of).toList()));
+                        200,
+                        entries.stream()
+                                .map(entry -> HistoryLineBody.of(entry, narrator))
+                                .filter(line -> line.sequence() >= from)
+                                .toList()));
     }
 }

@@ -8,6 +8,7 @@ import io.matriarch.protocol.event.FailoverRefused;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.story.internal.SiteTransition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +25,10 @@ record JournalFigures(
         long switchovers,
         long failoverRefusals,
         long commandRefusals,
-        Optional<Duration> lastOutage) {
+        Optional<Duration> lastOutage,
+        SiteTransition transition) {
 
-    static final JournalFigures NONE = new JournalFigures(0, 0, 0, 0, 0, Optional.empty());
+    static final JournalFigures NONE = new JournalFigures(0, 0, 0, 0, 0, Optional.empty(), SiteTransition.NONE);
 
     private static final int BATCH = 1_000;
 
@@ -46,15 +48,16 @@ record JournalFigures(
     private JournalFigures after(long number, ClusterEvent event) {
         return new JournalFigures(
                 number,
-                failovers + (event instanceof FailoverCompleted ? 1 : 0),
+                failovers + (event instanceof FailoverCompleted && !transition.includes(event) ? 1 : 0),
                 switchovers + (event instanceof SwitchoverCompleted ? 1 : 0),
                 failoverRefusals + (event instanceof FailoverRefused ? 1 : 0),
                 commandRefusals + (event instanceof CommandRefused ? 1 : 0),
-                event instanceof FailoverCompleted completed
+                event instanceof FailoverCompleted completed && !transition.includes(event)
                         ? Optional.of(sum(completed.phases()))
                         : event instanceof SwitchoverCompleted completed
                                 ? Optional.of(sum(completed.phases()))
-                                : lastOutage);
+                                : lastOutage,
+                transition.after(event));
     }
 
     private static Duration sum(List<PhaseDuration> phases) {

@@ -50,6 +50,7 @@ final class Metrics implements AutoCloseable {
     private final RiskMetrics risks = new RiskMetrics(registry);
     private final StorageMetrics storage = new StorageMetrics(registry);
     private final OperationMetrics operations = new OperationMetrics(registry);
+    private final SiteMetrics sites = new SiteMetrics(registry);
     private volatile int clusters;
 
     Metrics(ClusterGateway gateway, EventLog log, ExecutorService blocking) {
@@ -125,6 +126,7 @@ final class Metrics implements AutoCloseable {
         risks.show(views);
         storage.show(views);
         operations.show(views);
+        sites.show(views);
         return registry.scrape(EXPOSITION);
     }
 

@@ -16,7 +16,18 @@ import java.util.function.Function;
 final class RiskMetrics {
 
     private static final List<String> SUBJECTS = List.of(
-            "failover", "successor", "slots", "backup", "zones", "archive-gap", "drill", "pages", "condition", "disk");
+            "failover",
+            "successor",
+            "slots",
+            "backup",
+            "zones",
+            "archive-gap",
+            "drill",
+            "pages",
+            "condition",
+            "disk",
+            "site-link",
+            "site-role");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -84,6 +95,8 @@ final class RiskMetrics {
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
             case "page-damage" -> "pages";
+            case "site-link-broken" -> "site-link";
+            case "site-fenced", "site-demoted", "two-writable-sites" -> "site-role";
             case "disk-filling", "writes-refused" -> "disk";
             default -> finding.severity().equals("critical") ? "failover" : "successor";
         };

@@ -46,14 +46,9 @@ final class SiteResource {
         var caller = call.allowing().caller();
         return gateway.all().thenApply(views -> {
             var visible = views.stream()
-                    .filter(view -> caller.mayAccess(view.state().name())
-                            && SitePair.isIn(view.state().settings()))
+                    .filter(view -> caller.mayAccess(view.state().name()))
                     .toList();
-            return Answers.json(
-                    200,
-                    new SiteBody.All(visible.stream()
-                            .flatMap(view -> SiteBody.of(view, visible).stream())
-                            .toList()));
+            return Answers.json(200, SiteBody.All.of(visible));
         });
     }
 

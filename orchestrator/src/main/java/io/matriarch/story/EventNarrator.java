@@ -8,6 +8,7 @@ import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.story.internal.SiteTransition;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,9 +21,11 @@ public final class EventNarrator {
     private record Task(OperationId operation, TaskKind kind) {}
 
     private final Map<InstanceId, Task> lastStarted = new TreeMap<>();
+    private SiteTransition transition = SiteTransition.NONE;
 
     /** The sentence for the next event. A task whose start was not read is called "task". */
     public String sentence(ClusterEvent event) {
+        transition = transition.after(event);
         if (event instanceof InstanceTaskStarted e) {
             lastStarted.put(e.instance(), new Task(e.operation(), e.kind()));
         } else if (event instanceof LeaderRestartOrdered e) {
@@ -32,7 +35,12 @@ public final class EventNarrator {
         } else if (event instanceof InstanceTaskFailed e) {
             return EventSentences.failed(nameOf(e.instance(), e.operation()), e);
         }
-        return EventSentences.sentence(event);
+        return transition.sentence(event).orElseGet(() -> EventSentences.sentence(event));
+    }
+
+    /** Whether the event that was read last has the type of a failover, but only changes the role of a site. */
+    public boolean isSiteTransition(ClusterEvent event) {
+        return transition.includes(event);
     }
 
     private String nameOf(InstanceId instance, OperationId operation) {

@@ -2,6 +2,7 @@ package io.matriarch.webhook;
 
 import io.matriarch.http.wire.EventBody;
 import io.matriarch.persistence.projection.Subscriptions;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.Pause;
 import io.matriarch.story.EventNarrator;
 import java.io.IOException;
@@ -16,7 +17,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +36,7 @@ final class WebhookSender implements Subscriptions.Subscriber {
     private final InstantSource clock;
     private final Pause pause;
     private final HttpClient client;
-    private final EventNarrator narrator = new EventNarrator();
+    private final Map<ClusterName, EventNarrator> narrators = new TreeMap<>();
     private volatile Optional<Instant> failingSince = Optional.empty();
 
     WebhookSender(Webhook webhook, HttpClient client, InstantSource clock, Pause pause) {
@@ -57,8 +60,12 @@ final class WebhookSender implements Subscriptions.Subscriber {
     @Override
     public void handle(Subscriptions.Item item) throws InterruptedException {
         // The narrator has to see every event, to name the task that a later one ends.
+        var narrator = narrators.computeIfAbsent(item.cluster(), _ -> new EventNarrator());
         var sentence = narrator.sentence(item.entry().event());
-        if (webhook.wants(item)) {
+        // Who has chosen failovers is not paged for the steps of a site switch.
+        if (webhook.wants(item)
+                && (webhook.events().isEmpty()
+                        || !narrator.isSiteTransition(item.entry().event()))) {
             try {
                 deliver(id(item), body(item, sentence));
             } finally {

@@ -18,6 +18,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.testing.FakeClusters;
+import io.matriarch.testing.Sites;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -102,7 +103,11 @@ class OpenApiTest {
                             TestApi.START,
                             TestApi.START));
         }
-        var status = assertDocumented(operation, send(operation, "pg-test"));
+        var isOfSite = operation.template().contains("/site");
+        if (isOfSite && api.clusters.sequence(Sites.WEST) == 0) {
+            Sites.pair(api.clusters);
+        }
+        var status = assertDocumented(operation, send(operation, isOfSite ? Sites.WEST.value() : "pg-test"));
         assertThat(status).isBetween(200, 299);
     }
 

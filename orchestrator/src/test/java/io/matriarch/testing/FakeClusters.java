@@ -60,6 +60,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     private final Map<ClusterName, List<ClusterView.Row>> rows = new TreeMap<>();
     private final List<ClusterCommand> commands = Collections.synchronizedList(new ArrayList<>());
     private final Map<InstanceId, Catalog> catalogs = new ConcurrentHashMap<>();
+    private final Map<ClusterName, LiveInputs> observedBy = new ConcurrentHashMap<>();
     private final Set<ClusterName> silent = ConcurrentHashMap.newKeySet();
     private volatile Reaction reaction = (cluster, command) -> refused(new Refusal.NoSuchCluster(cluster));
     private volatile Optional<ClusterState> live = Optional.empty();
@@ -88,6 +89,11 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     /** From now on every cluster's actor has observed this. */
     public void observe(LiveInputs inputs) {
         observed = Optional.of(inputs);
+    }
+
+    /** The same for one cluster. */
+    public void observe(ClusterName cluster, LiveInputs inputs) {
+        observedBy.put(cluster, inputs);
     }
 
     /** The commands that have come, in order. */
@@ -216,7 +222,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                 rows.getOrDefault(cluster, List.of()),
                 Collections.emptySortedMap(),
                 parameters(state),
-                observed));
+                Optional.ofNullable(observedBy.get(cluster)).or(() -> observed)));
     }
 
     private SortedMap<InstanceId, ParameterReport> parameters(ClusterState state) {

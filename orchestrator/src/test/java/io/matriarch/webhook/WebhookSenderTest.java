@@ -15,6 +15,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.testing.Sites;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -140,5 +141,21 @@ class WebhookSenderTest {
                 .extracting(Request::body)
                 .asString()
                 .contains("\"sequence\":3");
+    }
+
+    @Test
+    void theStepsOfASiteSwitchAreNoFailovers() throws InterruptedException {
+        var sender = sender(Optional.of(EventTypes.parse("failover")), List.of());
+
+        for (var event : Sites.demotion()) {
+            sender.handle(item(Sites.EAST, 1, event));
+        }
+        sender.handle(item(Sites.EAST, 2, Sites.started(Sites.EAST, 5, 30)));
+
+        assertThat(requests)
+                .singleElement()
+                .extracting(Request::body)
+                .asString()
+                .contains("\"sequence\":2");
     }
 }

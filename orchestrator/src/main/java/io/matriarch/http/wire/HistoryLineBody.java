@@ -2,7 +2,7 @@ package io.matriarch.http.wire;
 
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.story.EventSentences;
+import io.matriarch.story.EventNarrator;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -16,12 +16,17 @@ public record HistoryLineBody(
         long sequence, Instant at, String type, String text, Optional<String> operation, Optional<String> requested) {
 
     public static HistoryLineBody of(EventLog.Entry entry) {
+        return of(entry, new EventNarrator());
+    }
+
+    /** The next line of a history that {@code narrator} has read so far. */
+    public static HistoryLineBody of(EventLog.Entry entry, EventNarrator narrator) {
         var json = EventBody.of(entry);
         return new HistoryLineBody(
                 entry.sequence(),
                 entry.event().at(),
                 json.path("type").asText(),
-                EventSentences.sentence(entry.event()),
+                narrator.sentence(entry.event()),
                 Optional.ofNullable(json.path("operation").textValue()),
                 entry.attribution().map(Attribution::sentence));
     }

@@ -18,6 +18,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -28,7 +29,9 @@ import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
+import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.Scene;
+import io.matriarch.testing.Sites;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +74,7 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.UpgradeMajor(
                         new UpgradeRequest.Start(18, Optional.of(instance(2)), false, true, false)),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.Site(new SiteRequest.Rejoin(), true),
                 new ClusterCommand.StartJob(new SideJob.Check(), Optional.of(instance(2)), true),
                 new ClusterCommand.Restart(instance(1)),
                 new ClusterCommand.Maintain(
@@ -143,5 +147,24 @@ class ClusterMessageSerializerTest {
         serialization.verifySerialization(Catalog.unknown("timed out"), true);
         serialization.verifySerialization(new DriftReport(List.of("role app"), Optional.of("no answer")), true);
         serialization.verifySerialization(new ClusterView(aCluster().state(), 7, List.of()), true);
+    }
+
+    @Test
+    void carriesEverySiteRequestAndTheStatus() {
+        var requests = List.of(
+                new SiteRequest.Check(true),
+                new SiteRequest.Demote(true, false),
+                new SiteRequest.Promote(Optional.of(Sites.TOKEN), SiteRequest.Force.NEVER),
+                new SiteRequest.Refuse(Sites.TOKEN),
+                new SiteRequest.Rejoin(),
+                new SiteRequest.Supersede(Sites.TOKEN.system(), Sites.TOKEN.refusal()));
+        var clusters = new FakeClusters();
+        Sites.pair(clusters);
+
+        assertThat(requests).hasSameSizeAs(SiteRequest.class.getPermittedSubclasses());
+        requests.forEach(request -> carriesEveryCommand(new ClusterCommand.Site(request, false)));
+        kit.serializationTestKit()
+                .verifySerialization(
+                        clusters.view(Sites.EAST).toCompletableFuture().join().orElseThrow(), true);
     }
 }

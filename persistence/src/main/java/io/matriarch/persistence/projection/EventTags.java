@@ -119,7 +119,8 @@ public final class EventTags {
             case RevocationStarted e -> FAILOVER;
             case RevocationAbandoned e -> FAILOVER;
             case FailoverStarted e -> FAILOVER;
-            case PromotionStarted _, SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> FAILOVER;
+            case PromotionStarted e -> FAILOVER;
+            case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> SWITCHOVER;
             case FailoverCompleted e -> FAILOVER;
             case LeaderPromoted e -> FAILOVER;
             case FailoverAbandoned e -> FAILOVER;

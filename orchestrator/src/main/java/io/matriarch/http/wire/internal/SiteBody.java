@@ -35,7 +35,16 @@ public record SiteBody(
         List<String> problems) {
 
     /** The schema {@code Sites}. */
-    public record All(List<SiteBody> sites) {}
+    public record All(List<SiteBody> sites) {
+
+        public static All of(List<ClusterView> visible) {
+            var paired =
+                    visible.stream().filter(view -> status(view).isPresent()).toList();
+            return new All(paired.stream()
+                    .flatMap(view -> SiteBody.of(view, paired).stream())
+                    .toList());
+        }
+    }
 
     /**
      * Empty for a cluster that belongs to no pair, or is being built.
