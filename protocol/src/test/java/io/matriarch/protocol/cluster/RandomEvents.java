@@ -343,7 +343,7 @@ final class RandomEvents {
                 new SiteSwitchAdvanced(
                         new SiteSwitch(
                                 d.operationId(),
-                                SiteSwitch.Phase.values()[d.second() % SiteSwitch.Phase.values().length],
+                                oneOf(SiteSwitch.Phase.values(), d),
                                 d.at(),
                                 true,
                                 d.epochOf(),
@@ -354,7 +354,7 @@ final class RandomEvents {
             case 68 -> new SiteSwitchEnded(d.operationId(), true, "done", d.at());
             case 69 ->
                 new SiteRoleChanged(
-                        SiteRecord.of(d.other(), SiteRole.values()[d.second() % SiteRole.values().length]),
+                        SiteRecord.of(d.other(), oneOf(SiteRole.values(), d)),
                         Optional.of(d.timeline()),
                         "switched",
                         d.at());
@@ -372,5 +372,9 @@ final class RandomEvents {
 
     private static Rebuild rebuild(Rebuild.Method method, Epoch epoch) {
         return new Rebuild("id-" + epoch, method, epoch, "pg-test-1", "diverged", Optional.empty(), Optional.empty());
+    }
+
+    private static <T> T oneOf(T[] values, Draw d) {
+        return values[d.second() % values.length];
     }
 }
