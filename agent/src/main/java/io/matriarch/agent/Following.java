@@ -94,7 +94,7 @@ final class Following {
             if (next.epoch().isPresent()) {
                 approach(turn, next);
             }
-        } else if (known && Errands.isRestarting(turn) && wasStandby(turn)) {
+        } else if (known && wasStandby(turn) && (Errands.isRestarting(turn) || SiteLink.startsWithoutLeader(turn))) {
             turn.serve(new ServerWork.StartAlone());
         }
     }
