@@ -102,8 +102,8 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
         var named = named(settings);
         named.put(NamedSetting.SITE_RECORD.key(), record.text());
         named.remove(NamedSetting.UPSTREAM_SLOT.key());
-        return withUpstream(
-                settings.withNamed(named),
+        // An interior that an upstream has left empty must equal that of the inventory.
+return withUpstream(settings.withNamed(named).withInterior(settings.inside()),
                 of(settings)
                         .map(pair -> new UpstreamSpec(pair.hosts.getFirst(), pair.port))
                         .or(settings.inside()::upstream)
