@@ -148,7 +148,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
                 List.of(new Exit(
                         new ClusterCommand.Site(new SiteRequest.Rejoin(), false),
                         "matriarch site rejoin " + name,
-                        "the WAL that %s lacks, which goes to quarantine".formatted(view().peer())));
+                        "the WAL that %s lacks, which goes to quarantine".formatted(view().peer())), forced);
             case CATCHING_UP -> List.of(forced);
             case CHECKPOINT, STOPPING, DEMOTED, WITHDRAWING, REJOINING, PROMOTING -> List.of();
         };

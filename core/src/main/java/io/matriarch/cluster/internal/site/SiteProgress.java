@@ -136,7 +136,7 @@ public final class SiteProgress {
                 .map(outcome -> outcome.failure()
                         .map("the checkpoint failed: %s"::formatted)
                         .or(() -> Optional.of("%s no longer streams".formatted(view.peer()))
-                                .filter(_ -> view.link().isEmpty()))
+                                .filter(_ -> view.link().isEmpty() || isCutOff()))
                         .map(why -> steps.aborted(running, why))
                         .orElseGet(() -> steps.advance(
                                 running, Phase.STOPPING, "holding clients and stopping " + view.leader())))
@@ -154,7 +154,10 @@ public final class SiteProgress {
         if (!state.epoch().equals(running.epoch())) {
             return List.of(steps.aborted(running, "the cluster has moved on to another epoch"));
         }
-        if (stopped.isPresent()) {
+        if (stopped.isPresent() && isCutOff()) {
+return List.of(steps.aborted(running, "no server of %s answers".formatted(view.peer())));
+}
+if (stopped.isPresent()) {
             var end = stopped.get().position().orElseThrow();
             var timeline = state.leader().orElseThrow().timeline();
             return isComplete(stopped.get(), timeline, end)
@@ -177,7 +180,10 @@ public final class SiteProgress {
                 : List.of();
     }
 
-    /** Its host may have restarted with a damaged or an older disk. */
+    /** A WAL sender outlives a partition until its timeout, and a token would stop writes for as long as the partition lasts. */
+private boolean isCutOff() { return view.peerServers().findAny().isEmpty(); }
+
+/** Its host may have restarted with a damaged or an older disk. */
     private boolean isComplete(PostgresReport stopped, Timeline timeline, Lsn end) {
         return stopped.system().equals(state.system())
                 && context.seen().node(view.leader()).storage().damage().isEmpty()
@@ -189,7 +195,9 @@ public final class SiteProgress {
     }
 
     private Optional<ClusterEvent> afterToken(SiteSwitch running, boolean isLate) {
-        if (view.superseding().isPresent() || view.peerPrimary().isPresent()) {
+        // An agent that was stalled can still report the primary of before the last switch.
+var highest = running.token().orElseThrow().highestTimeline();
+if (view.superseding().isPresent() || view.peerPrimary().filter(primary -> primary.timeline().compareTo(highest) > 0).isPresent()) {
             return Optional.of(following(running));
         }
         if (view.peerRecord().equals(running.token().map(SiteToken::refusal))) {
