@@ -103,7 +103,10 @@ public record FaultPlan(
                 .toList();
     }
 
-    /** Whether Patroni builds the cluster. */
+    /** Whether it is for a pair of clusters. */
+public boolean hasTwoSites() { return commands().stream().anyMatch(OperatorCommand::needsTwoSites); }
+
+/** Whether Patroni builds the cluster. */
     public boolean beginsUnderPatroni() {
         return commands().indexOf(OperatorCommand.ADOPT) == 0;
     }

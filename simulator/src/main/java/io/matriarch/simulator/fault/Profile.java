@@ -80,9 +80,11 @@ public record Profile(
         /** The disk of one host loses or damages WAL around a change of primary. */
         STORAGE,
         /** One operation, with faults and other commands at its phases. */
-        OPERATIONS;
+        OPERATIONS,
+/** Two sites change direction, with faults at the phases of that. */
+SITES;
 
-        /** Whether the hosts of its plans have zones. */
+/** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
             return this == ZONE_LOSS || this == UNATTENDED_ZONE_LOSS || this == ZONED_CASCADE;
         }
@@ -209,7 +211,7 @@ public record Profile(
         var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
-                style.hasZones() || style == Style.OPERATIONS ? 0 : offline,
+                style.hasZones() || style == Style.OPERATIONS || style == Style.SITES ? 0 : offline,
                 standbyClusters,
                 style == Style.BUILDING,
                 switch (style) {
@@ -222,7 +224,8 @@ public record Profile(
                     case SWARM, BUILDING -> swarm(chance, room);
                     case STORAGE -> StoragePlans.draw(chance, room);
                     case OPERATIONS -> OperationPlans.draw(chance);
-                    case STALLS -> Stalls.draw(kinds, chance, room);
+                    case SITES -> OperationPlans.ofSites(chance);
+case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
                     case HAND_OVER ->
@@ -427,6 +430,7 @@ public record Profile(
                 inQuorumMode(
                         "zone-cascade", "two to six faults in a cluster of three zones", Style.ZONED_CASCADE, every));
         addSync(all);
+addSites(all);
         for (var area : FaultArea.values()) {
             var name = area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {
@@ -453,7 +457,13 @@ public record Profile(
         return all;
     }
 
-    private static void addSync(Map<String, Profile> all) {
+    private static void addSites(Map<String, Profile> all) {
+var sentence = "two sites change direction, with faults at each phase";
+add(all, "sites", sentence, Style.SITES, List.of(FaultKind.COMMAND));
+add(all, inQuorumMode("quorum-sites", sentence, Style.SITES, List.of(FaultKind.COMMAND)));
+}
+
+private static void addSync(Map<String, Profile> all) {
         for (var name : List.of(
                 "single-fault",
                 "cascade",

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.history;
 
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.agent.Pledge;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
@@ -239,4 +240,10 @@ public sealed interface Happening {
     record Healed() implements Happening {}
 
     record TrialEnded() implements Happening {}
+
+/** In a trial of two sites: what has happened at one of them. */
+record AtSite(ClusterName site, Happening happening) implements Happening {}
+
+/** In a trial of two sites: a round, or a fault that concerns both. */
+record BetweenSites(String what) implements Happening {}
 }

@@ -19,7 +19,7 @@ final class KnownMutants {
                         QuorumMutants.all(),
                         FailsafeMutants.all(),
                         DeciderMutants.all(),
-                        OperationMutants.all())
+                        OperationMutants.all(), SiteMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

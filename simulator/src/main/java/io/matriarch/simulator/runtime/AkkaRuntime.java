@@ -89,7 +89,10 @@ public final class AkkaRuntime implements AutoCloseable {
         trial.use(database);
     }
 
-    /** Starts an actor that ends with the trial. */
+    /** The same, and those of that id stay there until the trial ends. */
+public void use(String persistenceId, VirtualDatabase database) { trial.use(persistenceId, database); }
+
+/** Starts an actor that ends with the trial. */
     public <T> ActorRef<T> spawn(Behavior<T> behavior) {
         var actor = Adapter.spawnAnonymous(system, behavior);
         spawned.add((InternalActorRef) Adapter.toClassic(actor));

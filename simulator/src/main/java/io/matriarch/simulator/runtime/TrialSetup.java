@@ -1,5 +1,7 @@
 package io.matriarch.simulator.runtime;
 
+import java.util.TreeMap;
+import java.util.Map;
 import akka.actor.ActorRef;
 import akka.actor.setup.Setup;
 import java.util.Objects;
@@ -8,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Where the plugins of an actor system find the database of the trial that is running. */
 final class TrialSetup extends Setup {
 
-    private @Nullable VirtualDatabase database;
+    private final Map<String, VirtualDatabase> byPersistenceId = new TreeMap<>();
+private @Nullable VirtualDatabase database;
     private @Nullable ActorRef journal;
     private @Nullable ActorRef snapshots;
 
@@ -26,15 +29,16 @@ final class TrialSetup extends Setup {
         }
     }
 
-    VirtualDatabase database() {
-        return Objects.requireNonNull(database, "the trial has no database");
+    VirtualDatabase database(String persistenceId) { return Objects.requireNonNull(byPersistenceId.getOrDefault(persistenceId, database), "the trial has no database");
     }
 
     void use(VirtualDatabase next) {
         database = next;
     }
 
-    void journalIs(ActorRef actor) {
+    void use(String persistenceId, VirtualDatabase own) { byPersistenceId.put(persistenceId, own); use(own); }
+
+void journalIs(ActorRef actor) {
         journal = actor;
     }
 
@@ -44,7 +48,9 @@ final class TrialSetup extends Setup {
 
     /** Circuit breakers and answers that were on their way are of the last trial; where there are none, time is saved. */
     void renewPlugins() {
-        if (database == null || database.leavesNoTrace()) {
+        var untouched = byPersistenceId.values().stream().allMatch(VirtualDatabase::leavesNoTrace);
+byPersistenceId.clear();
+if (database == null || (untouched && database.leavesNoTrace())) {
             return;
         }
         if (journal != null) {

@@ -49,14 +49,14 @@ public final class VirtualJournal extends AsyncWriteJournal {
         var rows = new ArrayList<PersistentRepr>();
         writes.forEach(write -> rows.addAll(CollectionConverters.asJava(write.payload())));
         var promise = Futures.<Iterable<Optional<Exception>>>promise();
-        trial.database().insert(asking, rows, () -> promise.success(List.of()), promise::failure);
+        trial.database(rows.getFirst().persistenceId()).insert(asking, rows, () -> promise.success(List.of()), promise::failure);
         return promise.future();
     }
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
         var promise = Futures.<Long>promise();
-        trial.database().highest(asking, persistenceId, promise::success, promise::failure);
+        trial.database(persistenceId).highest(asking, persistenceId, promise::success, promise::failure);
         return promise.future();
     }
 
@@ -64,7 +64,7 @@ public final class VirtualJournal extends AsyncWriteJournal {
     public Future<Void> doAsyncReplayMessages(
             String persistenceId, long from, long to, long max, Consumer<PersistentRepr> reader) {
         var promise = Futures.<@Nullable Void>promise();
-        trial.database().replay(persistenceId, from, to, max, reader, () -> promise.success(null), promise::failure);
+        trial.database(persistenceId).replay(persistenceId, from, to, max, reader, () -> promise.success(null), promise::failure);
         return promise.future();
     }
 

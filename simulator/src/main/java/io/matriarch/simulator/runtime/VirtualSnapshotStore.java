@@ -34,14 +34,14 @@ public final class VirtualSnapshotStore extends SnapshotStore {
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
         var promise = Futures.<Optional<SelectedSnapshot>>promise();
-        trial.database().loadSnapshot(persistenceId, criteria.maxSequenceNr(), promise::success, promise::failure);
+        trial.database(persistenceId).loadSnapshot(persistenceId, criteria.maxSequenceNr(), promise::success, promise::failure);
         return promise.future();
     }
 
     @Override
     public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
         var promise = Futures.<@Nullable Void>promise();
-        trial.database()
+        trial.database(metadata.persistenceId())
                 .saveSnapshot(
                         metadata.persistenceId(),
                         metadata.sequenceNr(),
@@ -63,7 +63,7 @@ public final class VirtualSnapshotStore extends SnapshotStore {
 
     private Future<Void> delete(String persistenceId, long from, long to) {
         var promise = Futures.<@Nullable Void>promise();
-        trial.database().deleteSnapshots(persistenceId, from, to, () -> promise.success(null), promise::failure);
+        trial.database(persistenceId).deleteSnapshots(persistenceId, from, to, () -> promise.success(null), promise::failure);
         return promise.future();
     }
 }

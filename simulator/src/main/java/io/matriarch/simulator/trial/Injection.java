@@ -116,13 +116,14 @@ final class Injection {
         happen(planned, targets(planned.fault()));
     }
 
-    /** On those nodes, whatever its target. */
-    void happen(PlannedFault planned, List<Node> targets) {
+    /** On those nodes, whatever its target. The result ends it early. */
+Runnable happen(PlannedFault planned, List<Node> targets) {
         var on = targets.stream().map(node -> node.instance().value()).collect(Collectors.joining(", "));
         world.history.note(new Happening.FaultBegan(planned, on));
         var fault = new Ongoing(planned, on, start(planned.fault(), targets));
         ongoing.add(fault);
         world.time.after(planned.lasts(), () -> end(fault));
+return () -> end(fault);
     }
 
     /** Lets everything that is going on end. */

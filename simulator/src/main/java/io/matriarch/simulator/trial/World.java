@@ -1,5 +1,7 @@
 package io.matriarch.simulator.trial;
 
+import io.matriarch.simulator.world.postgres.Peers;
+import org.jspecify.annotations.Nullable;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.lease.EpochRecord;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -72,31 +74,40 @@ final class World {
     private final TreeMap<Integer, VirtualConnector> connectors = new TreeMap<>();
     private final TreeMap<Integer, VirtualCaller> callers = new TreeMap<>();
     private final TreeMap<Integer, VirtualHandover> handovers = new TreeMap<>();
-    private ClusterState state = ClusterState.unknown(CLUSTER);
+    private final Peers elsewhere;
+private ClusterState state;
     private int replayed;
     private long operations;
     private long clockOffsetNanos;
     private boolean independent;
 
-    World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history) {
+    /** What a world is given as one of two sites. */
+record Site(ClusterSpec spec, Network network, Peers servers, long firstOperation) {}
+
+World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history) { this(runtime, settings, plan, seed, history, null); }
+
+World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history, @Nullable Site site) {
         this.runtime = runtime;
         this.time = runtime.time();
         this.history = history;
         var chance = new Chance(seed);
         var calibration = settings.calibration();
-        network = new Network(time, chance.of("network"), calibration.network());
+        elsewhere = site != null ? site.servers() : _ -> Optional.empty();
+operations = site != null ? site.firstOperation() : 0;
+network = site != null ? site.network() : new Network(time, chance.of("network"), calibration.network());
         etcd = new VirtualEtcd(time, chance, calibration, network, history);
-        earlierEpoch(chance).ifPresent(etcd::remember);
+        earlierEpoch(chance).filter(_ -> site == null).ifPresent(etcd::remember);
         outside = plan.standbyCluster()
                 ? Optional.of(new OutsidePrimary(time, chance, calibration, network, this::postgresAt))
                 : Optional.empty();
-        spec = new ClusterSpec(
+        spec = site != null ? site.spec() : new ClusterSpec(
                 CLUSTER,
                 withBackups(
                         plan,
                         declared(plan.sync().policy().declaredIn(plan.zones().declaredIn(settings.cluster())))),
                 Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
-        bounds = settings.bounds();
+        state = ClusterState.unknown(spec.name());
+bounds = settings.bounds();
         for (var instance : spec.instances()) {
             var postgres = new VirtualPostgres(
                     instance.id(), instance.address(), time, chance, calibration, network, this::postgresAt, history);
@@ -113,7 +124,7 @@ final class World {
         }
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
         orchestrators = new Orchestrators(
-                runtime, time, chance, calibration, history, CLUSTER, number -> surroundings(number, chance, settings));
+                runtime, time, chance, calibration, history, spec.name(), number -> surroundings(number, chance, settings));
         clients = new Clients(
                 time,
                 chance,
@@ -186,7 +197,7 @@ final class World {
         return Optional.ofNullable(byAddress.get(address))
                 .map(Node::postgres)
                 .or(() -> outside.map(OutsidePrimary::postgres)
-                        .filter(server -> server.address().equals(address)));
+                        .filter(server -> server.address().equals(address))).or(() -> elsewhere.at(address));
     }
 
     /** The processes of the orchestrators get no CPU, or get it again. */

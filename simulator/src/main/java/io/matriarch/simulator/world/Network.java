@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world;
 
+import java.time.Duration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class Network {
         private double duplication;
         private double slowness = 1;
         private long lastArrivalNanos;
+private long distanceNanos;
 
         private Way(Place from, Place to) {
             this.from = from;
@@ -69,7 +71,7 @@ public final class Network {
             for (var backoff = RETRANSMISSION_NANOS; loss > 0 && random.nextDouble() < loss; backoff *= 2) {
                 drawn += backoff;
             }
-            return Math.round(drawn);
+            return distanceNanos + Math.round(drawn);
         }
     }
 
@@ -134,7 +136,10 @@ public final class Network {
         changed();
     }
 
-    /** Everything is open, and nothing is lost or slow. */
+    /** Every message in that direction takes so much longer, also after {@link #heal}. */
+public void distance(Place from, Place to, Duration delay) { way(from, to).distanceNanos = delay.toNanos(); }
+
+/** Everything is open, and nothing is lost or slow. */
     public void heal() {
         ways.values()
                 .forEach(all -> all.values().forEach(way -> {

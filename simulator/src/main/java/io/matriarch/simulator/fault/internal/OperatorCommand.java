@@ -38,7 +38,19 @@ public enum OperatorCommand {
     ABORT,
     CHECK,
     DRILL,
-    BRANCH;
+    BRANCH,
+    SITE_SWITCHOVER,
+    /** A site switchover that is aborted at one of its phases. */
+    SITE_ABORT,
+    /** {@code site demote}, then {@code site promote} with its token. */
+    SITE_TOKEN,
+    /** {@code site demote}, then {@code site refuse}. */
+    SITE_REFUSAL,
+    /** A site is lost, the other is promoted by force, and the first returns. */
+    SITE_DISASTER;
+
+    /** Whether it needs a trial of two sites. */
+    public boolean needsTwoSites() { return compareTo(SITE_SWITCHOVER) >= 0; }
 
     /** In plans: such as {@code rolling-restart}. */
     public String word() {

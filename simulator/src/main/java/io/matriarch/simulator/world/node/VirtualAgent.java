@@ -80,6 +80,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private final VirtualLease lease;
     private final VirtualFenceWatch fence;
     private final VirtualUpgradeWorker upgrades;
+private final VirtualSiteProbes otherSite;
     private final NodeClock.Timer wake;
     private final ArrayDeque<Input> inputs = new ArrayDeque<>();
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
@@ -125,6 +126,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
                 .lease(host.place(), host.instance(), config.settings().namespace());
         fence = new VirtualFenceWatch(this, host);
         upgrades = new VirtualUpgradeWorker(host, this);
+otherSite = new VirtualSiteProbes(host, this, this::put);
         var takeover = new VirtualTakeover(host, handover, this, lease);
         wake = host.clock().timer(() -> execute(this::tick));
         lookNanos = host.postgres().drawLookNanos();
@@ -389,6 +391,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         if (!ended) {
             sleep(step);
             upgrades.pursue();
+otherSite.pursue(step.next());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world.orchestrator;
 
+import io.matriarch.cluster.internal.site.SiteCourier;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
@@ -65,6 +66,7 @@ public final class Orchestrators {
     private final List<Integer> up = new ArrayList<>();
     private final TreeMap<Integer, Hosting> hosting = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
+private SiteCourier.Clusters others = SiteCourier.Clusters.NONE;
 
     /** One orchestrator's actor, from when it was started until it is gone. */
     private final class Hosting implements HostedCluster.Host {
@@ -134,7 +136,7 @@ public final class Orchestrators {
         this.surroundingsOf = surroundingsOf;
         this.takeoverDelay = takeoverDelay;
         this.database = new VirtualDatabase(time, chance, calibration, history);
-        runtime.use(database);
+        runtime.use(PersistenceIds.of(cluster), database);
     }
 
     /**
@@ -145,7 +147,10 @@ public final class Orchestrators {
         mourners.add(mourner);
     }
 
-    /** Both run; the first hosts the cluster. */
+    /** The other clusters of the installation. Call it before {@link #start}. */
+public void reach(SiteCourier.Clusters clusters) { others = clusters; }
+
+/** Both run; the first hosts the cluster. */
     public void start() {
         for (var number = 1; number <= COUNT; number++) {
             up.add(number);
@@ -163,7 +168,7 @@ public final class Orchestrators {
         var behavior = ClusterActor.create(
                 cluster,
                 PersistenceId.of(PersistenceIds.CLUSTER_ENTITY, cluster.value()),
-                surroundingsOf.apply(number));
+                surroundingsOf.apply(number), others);
         next.shard = runtime.spawn(HostedCluster.create(behavior, next));
     }
 

@@ -1,5 +1,7 @@
 package io.matriarch.simulator.world.postgres;
 
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -15,6 +17,7 @@ import java.util.TreeMap;
  *
  * @param sharedBuffers stands for all that is read at the start only
  * @param mark of the declaration
+ * @param site what a server of one of two sites shows to the other
  */
 record Parameters(
         long retryNanos,
@@ -24,7 +27,7 @@ record Parameters(
         long walKeepBytes,
         long slotKeepBytes,
         String sharedBuffers,
-        String mark) {
+        String mark, Optional<SiteRecord> site) {
 
     private static final String SHARED_BUFFERS = "shared_buffers";
 
@@ -49,7 +52,7 @@ record Parameters(
 
     static Parameters of(ServerSettings settings) {
         var declared = settings.cluster();
-        return declared.parameters().isEmpty() && declared.around().backups().isEmpty() ? DEFAULTS : of(declared);
+        return declared.parameters().isEmpty() && declared.around().backups().isEmpty() && !SitePair.isIn(declared) ? DEFAULTS : of(declared);
     }
 
     /** @throws NumberFormatException when PostgreSQL would not start with them */
@@ -63,7 +66,7 @@ record Parameters(
                 bytes(declared, "wal_keep_size"),
                 bytes(declared, "max_slot_wal_keep_size"),
                 value(declared, SHARED_BUFFERS),
-                settings.parameterMark());
+                settings.parameterMark(), SitePair.of(settings).map(_ -> SiteRecord.of(settings)));
     }
 
     /** What a server says that was started with these and has read {@code others} since. */

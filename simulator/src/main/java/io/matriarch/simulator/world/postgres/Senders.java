@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world.postgres;
 
+import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class Senders {
     /** The one whose standby is {@code instance}. */
     Optional<WalStream> to(InstanceId instance) {
         return all.stream()
-                .filter(stream -> stream.down.machine.self.equals(instance))
+                .filter(stream -> stream.down.machine.self.equals(instance) || StandbyName.isOf(instance, stream.name()))
                 .findFirst();
     }
 

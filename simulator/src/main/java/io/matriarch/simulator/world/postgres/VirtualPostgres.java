@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world.postgres;
 
+import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.agent.Action;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
@@ -141,7 +142,10 @@ public final class VirtualPostgres {
         Handshake.attempt(machine.time, machine.network, machine.place, peers.at(target), patience, done);
     }
 
-    /** Mostly nothing: a leader that is about to hand over may have been written to for long, and has all that to write first. */
+    /** Asks a server of the other site what it is. {@code done} is not called if the network or that host is silent. */
+public void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) { questions.askPeer(target, done); }
+
+/** Mostly nothing: a leader that is about to hand over may have been written to for long, and has all that to write first. */
     private long busyNanos() {
         return checkpoints.nextInt(BUSY_IN) == 0 ? checkpoints.nextLong(LONGEST_CHECKPOINT_NANOS) : 0;
     }
@@ -303,7 +307,9 @@ public final class VirtualPostgres {
         return server.isWritable();
     }
 
-    /** Whether any process of it runs. */
+    
+
+/** Whether any process of it runs. */
     public boolean isRunning() {
         return server.isRunning();
     }
