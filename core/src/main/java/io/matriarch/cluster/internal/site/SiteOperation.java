@@ -125,7 +125,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
             case DEMOTED, WITHDRAWING ->
                 Optional.of(Ending.through(
                         id(),
-                        List.of(steps.resume(running, "an operator states that %s is off".formatted(view().peer()))),
+                        steps.resumeByForce(running),
                         "all that %s has committed, if it was promoted".formatted(view().peer())));
             case PROMOTING ->
                 Optional.of(Ending.atOnce(

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.site;
 
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
@@ -116,7 +117,7 @@ public final class SiteProgress {
             case REJOINING ->
                 view.isSteady()
                                 && view.follows()
-                                && (isLate || view.candidates().stream().allMatch(view::streams))
+                                && (isLate || haveMembersRejoined())
                         ? List.of(steps.completed(
                                 running, "%s is the standby of %s".formatted(state.name(), view.peer())))
                         : List.of();
@@ -125,7 +126,12 @@ public final class SiteProgress {
         };
     }
 
-    private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLate) {
+    /** A member that has yet to be rewound is unavailable, and counts as long as its agent reports. */
+private boolean haveMembersRejoined() {
+return state.instances().values().stream().filter(member -> !state.isLedBy(member.id()) && member.spec().mayLead() && member.task().isEmpty() && (member.membership() == Membership.JOINED || view.report(member.id()).isPresent())).map(InstanceState::id).allMatch(view::streams);
+}
+
+private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLate) {
         if (isLate || state.suspicion().isPresent() || !state.epoch().equals(running.epoch())) {
             return Optional.of(
                     steps.aborted(running, isLate ? "the checkpoint timed out" : "the primary has failed or changed"));
