@@ -59,12 +59,8 @@ void draw(List<Phase> phases) {
 for (int left = oneOf(COUNTS); left > 0; left--) { upon(phases, () -> strike(oneOf(List.of(Kind.values())), oneOf(sites.both))); }
 }
 
-/** Sometimes the link fails after the checks have passed. Returns whether it did. */
-boolean perhapsBreakLink() {
-var breaks = random.nextInt(4) == 0;
-if (breaks) { strike(oneOf(List.of(Kind.HOSTS_PARTITION, Kind.PARTITION, Kind.REPLICATION, Kind.COURIER)), oneOf(sites.both)); }
-return breaks;
-}
+/** Keeps WAL or the token from arriving for a while. */
+void breakLink() { strike(oneOf(List.of(Kind.HOSTS_PARTITION, Kind.PARTITION, Kind.REPLICATION, Kind.COURIER)), oneOf(sites.both)); }
 
 private void strike(Kind kind, World site) {
 struck = true;
@@ -74,7 +70,7 @@ switch (kind) {
 case ORCHESTRATOR -> inject(site, new Fault.OrchestratorCrashed(), lasts);
 case ALL_ORCHESTRATORS -> inject(site, new Fault.OrchestratorsDown(), lasts);
 case HOST -> inject(site, new Fault.PowerLost(target), lasts);
-case HOST_FOR_GOOD -> { inject(site, new Fault.HostCrashed(target), lostForGood ? lasts : PlannedFault.LATEST); lostForGood = true; }
+case HOST_FOR_GOOD -> strikeForGood(site, target, lasts);
 case HOST_CUT_OFF -> inject(site, new Fault.NodeCutOff(target), lasts);
 case AGENT -> inject(site, new Fault.AgentKilled(target), Duration.ZERO);
 case POSTMASTER -> inject(site, new Fault.PostmasterKilled(target), Duration.ZERO);
@@ -87,6 +83,10 @@ case INVENTORY -> site.orchestrators.execute(new ClusterCommand.Apply(site.spec)
 }
 }
 
+/** Only one host of a round stays away; a second is back after {@code otherwise}. */
+private void strikeForGood(World site, Target target, Duration otherwise) {
+inject(site, new Fault.HostCrashed(target), lostForGood ? otherwise : PlannedFault.LATEST); lostForGood = true; }
+
 /** Costs its leader its place. */
 void failOver(World site) {
 struck = true;
@@ -94,7 +94,7 @@ var fault = oneOf(List.<Fault>of(new Fault.PowerLost(Target.LEADER), new Fault.N
 inject(site, fault, Duration.ofSeconds(fault.kind().lasts() ? 20 : 0));
 }
 
-/** The site loses its power, or only its link to the other. The result brings it back. */
+/** The site loses its power, or only its link to the other. The result brings it back, perhaps without its leader. */
 Runnable lose(World site) {
 if (random.nextInt(3) == 0) { return sites.partition(); }
 var injection = injections.get(sites.both.indexOf(site));
@@ -102,6 +102,7 @@ Function<Fault, Runnable> begin = fault -> injection.happen(new PlannedFault(Dur
 var orchestrators = begin.apply(new Fault.OrchestratorsDown());
 var etcd = begin.apply(new Fault.EtcdQuorumLost());
 var hosts = begin.apply(new Fault.PowerLost(Target.ALL));
+if (random.nextBoolean()) { strikeForGood(site, Target.LEADER, Duration.ZERO); }
 return () -> List.of(hosts, etcd, orchestrators).forEach(end -> after(upTo(List.of(0, 20_000)), end));
 }
 

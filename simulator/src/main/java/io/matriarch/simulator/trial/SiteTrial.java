@@ -1,5 +1,7 @@
 package io.matriarch.simulator.trial;
 
+import io.matriarch.protocol.internal.site.SiteToken;
+import java.util.stream.Stream;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import java.util.List;
 import io.matriarch.simulator.fault.FaultPlan;
@@ -115,6 +117,8 @@ require(settle() == writable, Invariant.ONE_WRITABLE_SITE, "the direction has ch
 
 private void switchover(World from, boolean aborted) {
 if (aborted) {
+// An undisturbed token is used within milliseconds, too soon for most aborts.
+faults.upon(List.of(Phase.STOPPING, Phase.DEMOTED), faults::breakLink);
 faults.upon(UNTIL_PROMOTION, () -> faults.oneOf(List.of(from, from, sites.other(from))).orchestrators.execute(abort(false), _ -> {}));
 }
 faults.draw(aborted ? List.of(Phase.values()) : SWITCH);
@@ -123,17 +127,22 @@ demote(from, true);
 
 private void demote(World from, boolean coordinated) {
 insist(sites.other(from), site(new SiteRequest.Check(false)));
-if (faults.perhapsBreakLink()) { pass(GLANCE); }
+if (faults.oneOf(List.of(true, false, false, false))) { faults.breakLink(); pass(GLANCE); }
 var before = count("event SiteSwitchAdvanced");
 repeat(from, site(new SiteRequest.Demote(coordinated, false)), () -> count("event SiteSwitchAdvanced") > before);
+}
+
+/** Of {@code site demote}; empty if that was aborted. */
+private Optional<SiteToken> token(World from) {
+demote(from, false);
+await("the token is issued", () -> from.state().siteSwitch().isEmpty() || TwoSites.record(from).token().isPresent());
+return TwoSites.record(from).token();
 }
 
 private void byHand(World from, boolean refused) {
 var to = sites.other(from);
 faults.draw(refused ? UNTIL_PROMOTION : SWITCH);
-demote(from, false);
-await("the token is issued", () -> from.state().siteSwitch().isEmpty() || TwoSites.record(from).token().isPresent());
-TwoSites.record(from).token().ifPresent(token -> {
+token(from).ifPresent(token -> {
 var promote = site(new SiteRequest.Promote(Optional.of(token), SiteRequest.Force.NEVER));
 var refuse = site(new SiteRequest.Refuse(token));
 pass(Duration.ofSeconds(faults.oneOf(List.of(0, 1, 5))));
@@ -143,32 +152,43 @@ require(!accepts(to, refused ? promote : refuse), Invariant.ONE_WRITABLE_SITE, "
 });
 }
 
-/** The writable site is lost; or either, in the middle of a switch. */
+/** The writable site is lost; or either, in the middle of a switch; or the one that has used a token unseen. */
 private void disaster(World from) {
-var inSwitch = oneInstallation && coin();
-var lost = inSwitch ? faults.oneOf(sites.both) : from;
-var left = sites.other(lost);
+if (coin()) { recover(from, faults.lose(from)); }
+else if (oneInstallation) {
+var lost = faults.oneOf(sites.both);
 var back = new ArrayList<Runnable>();
-if (inSwitch) { faults.upon(SWITCH, () -> back.add(faults.lose(lost))); demote(from, true); }
-else { back.add(faults.lose(lost)); }
-await("the site is lost", () -> !back.isEmpty() || (!faults.areBusy() && sites.settled().isPresent()));
-if (back.isEmpty()) {
-// The switch was aborted before that phase.
-return; }
+faults.upon(SWITCH, () -> back.add(faults.lose(lost)));
+demote(from, true);
+await("the site is lost, or the switch is aborted first", () -> !back.isEmpty() || (!faults.areBusy() && sites.settled().isPresent()));
+back.forEach(end -> recover(lost, end));
+} else {
+token(from).ifPresent(token -> {
+var back = sites.partition();
+insist(sites.other(from), site(new SiteRequest.Promote(Optional.of(token), SiteRequest.Force.NEVER)));
+recover(sites.other(from), back);
+});
+}
+}
+
+private void recover(World lost, Runnable back) {
+var left = sites.other(lost);
 if (coin()) { faults.failOver(left); }
 pass(Duration.ofSeconds(faults.oneOf(List.of(5, 15, 40))));
 sites.note("the operator gives up " + lost.spec.name());
 invariants.giveUp(lost);
 faults.draw(List.of(Phase.PROMOTING, Phase.REJOINING));
-if (SiteSwitch.in(left.state(), Phase.WITHDRAWING).isPresent() && coin()) { insist(left, abort(true)); }
+if (isUndecided(left) && coin()) { repeat(left, abort(true), () -> !isUndecided(left)); await("the abort ends", () -> left.state().siteSwitch().isEmpty()); }
 repeat(left, site(new SiteRequest.Promote(Optional.empty(), SiteRequest.Force.WITHOUT_PRIMARY)), () -> TwoSites.primary(left).isPresent() && left.state().siteSwitch().isEmpty());
 pass(Duration.ofSeconds(1));
-back.getFirst().run();
+back.run();
 await("the lost site stands down", () -> TwoSites.record(lost).role() != SiteRole.WRITABLE);
 pass(Duration.ofSeconds(faults.oneOf(List.of(0, 10))));
 repeat(lost, site(new SiteRequest.Rejoin()), () -> sites.settled().isPresent());
 require(settle() == left, Invariant.ONE_WRITABLE_SITE, "the site that was given up is the writable one");
 }
+
+private static boolean isUndecided(World site) { return Stream.of(Phase.DEMOTED, Phase.WITHDRAWING).anyMatch(phase -> SiteSwitch.in(site.state(), phase).isPresent()); }
 
 /** Returns the writable site. */
 private World settle() {
