@@ -141,12 +141,12 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
     }
 
     /** A site that returns gets a new epoch while its servers are down. If its leader stays away, only a running standby can take over. */
-static boolean startsWithoutLeader(Turn turn) {
-var settings = turn.config.settings();
-return SitePair.isIn(settings) && settings.inside().upstream().isPresent() && turn.mayTry();
-}
+    static boolean startsWithoutLeader(Turn turn) {
+        var settings = turn.config.settings();
+        return SitePair.isIn(settings) && settings.inside().upstream().isPresent() && turn.mayTry();
+    }
 
-/** Why no server may be promoted or started as primary here. */
+    /** Why no server may be promoted or started as primary here. */
     static Optional<String> objection(Turn turn) {
         if (isSuperseded(turn)) {
             return Optional.of("the other site has been promoted");

@@ -104,9 +104,11 @@ public record FaultPlan(
     }
 
     /** Whether it is for a pair of clusters. */
-public boolean hasTwoSites() { return commands().stream().anyMatch(OperatorCommand::needsTwoSites); }
+    public boolean hasTwoSites() {
+        return commands().stream().anyMatch(OperatorCommand::needsTwoSites);
+    }
 
-/** Whether Patroni builds the cluster. */
+    /** Whether Patroni builds the cluster. */
     public boolean beginsUnderPatroni() {
         return commands().indexOf(OperatorCommand.ADOPT) == 0;
     }

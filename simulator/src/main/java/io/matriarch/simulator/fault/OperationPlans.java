@@ -62,13 +62,19 @@ final class OperationPlans {
     }
 
     /** Two rounds, so that most trials go there and back. The trial draws their faults. */
-static List<PlannedFault> ofSites(Chance chance) {
-var random = chance.of("plan sites");
-var all = Stream.concat(Stream.of(OperatorCommand.SITE_SWITCHOVER), Stream.of(OperatorCommand.values()).filter(OperatorCommand::needsTwoSites)).toList();
-return Stream.of(1, 2).map(round -> PlannedFault.at(Duration.ofSeconds(round), new Fault.Command(all.get(random.nextInt(all.size()))))).toList();
-}
+    static List<PlannedFault> ofSites(Chance chance) {
+        var random = chance.of("plan sites");
+        var all = Stream.concat(
+                        Stream.of(OperatorCommand.SITE_SWITCHOVER),
+                        Stream.of(OperatorCommand.values()).filter(OperatorCommand::needsTwoSites))
+                .toList();
+        return Stream.of(1, 2)
+                .map(round -> PlannedFault.at(
+                        Duration.ofSeconds(round), new Fault.Command(all.get(random.nextInt(all.size())))))
+                .toList();
+    }
 
-static Fault anyCommand(Draw draw) {
+    static Fault anyCommand(Draw draw) {
         var all = Stream.of(OperatorCommand.values())
                 .filter(command -> !JOBS.contains(command) && !command.needsTwoSites())
                 .toList();

@@ -84,10 +84,18 @@ final class PlanReader {
                         zones(root),
                         sync(root)),
                 workload(settings));
-        if (stored.plan().hasTwoSites() && (standbyCluster || !faults.stream().allMatch(planned -> planned.fault() instanceof Fault.Command(var name) && name.needsTwoSites()))) {
-errors.add(new PlanError(file, "faults", "a site- command", "goes with no other fault and no standby_cluster; the seed draws the faults of two sites"));
-}
-return errors.isEmpty() ? Optional.of(stored) : Optional.empty();
+        if (stored.plan().hasTwoSites()
+                && (standbyCluster
+                        || !faults.stream()
+                                .allMatch(planned ->
+                                        planned.fault() instanceof Fault.Command(var name) && name.needsTwoSites()))) {
+            errors.add(new PlanError(
+                    file,
+                    "faults",
+                    "a site- command",
+                    "goes with no other fault and no standby_cluster; the seed draws the faults of two sites"));
+        }
+        return errors.isEmpty() ? Optional.of(stored) : Optional.empty();
     }
 
     private Optional<Workload> workload(JsonNode settings) {

@@ -81,10 +81,10 @@ public record Profile(
         STORAGE,
         /** One operation, with faults and other commands at its phases. */
         OPERATIONS,
-/** Two sites change direction, with faults at the phases of that. */
-SITES;
+        /** Two sites change direction, with faults at the phases of that. */
+        SITES;
 
-/** Whether the hosts of its plans have zones. */
+        /** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
             return this == ZONE_LOSS || this == UNATTENDED_ZONE_LOSS || this == ZONED_CASCADE;
         }
@@ -225,7 +225,7 @@ SITES;
                     case STORAGE -> StoragePlans.draw(chance, room);
                     case OPERATIONS -> OperationPlans.draw(chance);
                     case SITES -> OperationPlans.ofSites(chance);
-case STALLS -> Stalls.draw(kinds, chance, room);
+                    case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
                     case HAND_OVER ->
@@ -416,6 +416,7 @@ case STALLS -> Stalls.draw(kinds, chance, room);
         var operations = "one operation, with faults and other commands at its phases";
         add(all, inQuorumMode("operations", operations, Style.OPERATIONS, OperationPlans.KINDS));
         add(all, "async-operations", operations, Style.OPERATIONS, OperationPlans.KINDS);
+        addSites(all);
         var zoneLoss = "all hosts of one of three zones fail at once";
         add(all, inQuorumMode("zone-loss", zoneLoss, Style.ZONE_LOSS, ZonePlans.KINDS));
         add(
@@ -430,7 +431,6 @@ case STALLS -> Stalls.draw(kinds, chance, room);
                 inQuorumMode(
                         "zone-cascade", "two to six faults in a cluster of three zones", Style.ZONED_CASCADE, every));
         addSync(all);
-addSites(all);
         for (var area : FaultArea.values()) {
             var name = area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {
@@ -458,12 +458,12 @@ addSites(all);
     }
 
     private static void addSites(Map<String, Profile> all) {
-var sentence = "two sites change direction, with faults at each phase";
-add(all, "sites", sentence, Style.SITES, List.of(FaultKind.COMMAND));
-add(all, inQuorumMode("quorum-sites", sentence, Style.SITES, List.of(FaultKind.COMMAND)));
-}
+        var sentence = "two sites change direction, with faults at each phase";
+        add(all, "sites", sentence, Style.SITES, List.of(FaultKind.COMMAND));
+        add(all, inQuorumMode("quorum-sites", sentence, Style.SITES, List.of(FaultKind.COMMAND)));
+    }
 
-private static void addSync(Map<String, Profile> all) {
+    private static void addSync(Map<String, Profile> all) {
         for (var name : List.of(
                 "single-fault",
                 "cascade",

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.history;
 
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.agent.Pledge;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
@@ -13,6 +12,7 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -241,9 +241,9 @@ public sealed interface Happening {
 
     record TrialEnded() implements Happening {}
 
-/** In a trial of two sites: what has happened at one of them. */
-record AtSite(ClusterName site, Happening happening) implements Happening {}
+    /** In a trial of two sites: what has happened at one of them. */
+    record AtSite(ClusterName site, Happening happening) implements Happening {}
 
-/** In a trial of two sites: a round, or a fault that concerns both. */
-record BetweenSites(String what) implements Happening {}
+    /** In a trial of two sites: a round, or a fault that concerns both. */
+    record BetweenSites(String what) implements Happening {}
 }

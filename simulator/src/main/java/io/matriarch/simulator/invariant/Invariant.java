@@ -30,7 +30,10 @@ public enum Invariant {
             20,
             "in quorum mode no acknowledged commit that one member can still read is lost without --force",
             Kind.SAFETY),
-ONE_WRITABLE_SITE(21, "at most one site is writable, unless one was promoted by force and the other cannot reach it", Kind.SAFETY);
+    ONE_WRITABLE_SITE(
+            21,
+            "at most one site is writable, unless one was promoted by force and the other cannot reach it",
+            Kind.SAFETY);
 
     /** Which exit code a violation leads to. */
     public enum Kind {

@@ -28,8 +28,10 @@ public final class Feasibility {
 
     /** Why there can be no such cluster; empty when there can. */
     public static Optional<String> obstacle(FaultPlan plan) {
-        if (plan.hasTwoSites()) { return Optional.of("a live run has one site"); }
-if (plan.zones().count() > 0) {
+        if (plan.hasTwoSites()) {
+            return Optional.of("a live run has one site");
+        }
+        if (plan.zones().count() > 0) {
             return Optional.of(NO_ZONES);
         }
         if (!plan.sync().equals(SyncLayout.DEFAULT)) {

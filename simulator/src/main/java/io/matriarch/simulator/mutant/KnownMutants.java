@@ -19,7 +19,8 @@ final class KnownMutants {
                         QuorumMutants.all(),
                         FailsafeMutants.all(),
                         DeciderMutants.all(),
-                        OperationMutants.all(), SiteMutants.all())
+                        OperationMutants.all(),
+                        SiteMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

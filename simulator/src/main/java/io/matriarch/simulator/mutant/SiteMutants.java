@@ -1,28 +1,81 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.fault.internal.OperatorCommand;
-import java.util.List;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.invariant.Invariant;
+import java.util.List;
+
 /** Bugs in the change of direction between two sites. */
 final class SiteMutants {
-private static final int MOST_SEEDS = 80;
-private static final String SITE = "cluster.internal.site.";
+    private static final int MOST_SEEDS = 80;
+    private static final String SITE = "cluster.internal.site.";
 
-private SiteMutants() {}
+    private SiteMutants() {}
 
-static List<Mutant> all() {
-return List.of(
-mutant("site-promoted-before-the-token", "a site is promoted without the WAL up to the token", OperatorCommand.SITE_TOKEN, Invariant.LOSS_WITHIN_RPO, Mutation.alwaysReturn(SITE + "SiteView#hasReached", Constants.TRUE), Mutation.alwaysReturn("agent.Leading#lacksWal", Constants.FALSE), Mutation.alwaysReturn("agent.ReplayGate#isPassed", Constants.TRUE)),
-mutant("site-resumes-without-a-refusal", "a demoted site becomes writable again although its token was not refused", OperatorCommand.SITE_SWITCHOVER, Invariant.LOSS_WITHIN_RPO, Mutation.callYields(SITE + "SiteProgress#afterToken", "java.util.Optional#equals", Constants.TRUE)),
-mutant("site-forgets-its-refusal", "a site confirms a refusal without recording it", OperatorCommand.SITE_REFUSAL, Invariant.NO_OPERATION_STUCK, Mutation.alwaysReturn(SITE + "SiteSteps#refuse", Constants.NO_ONE)),
-mutant("site-is-not-fenced", "a site goes on writing after it has seen the other promoted", OperatorCommand.SITE_DISASTER, Invariant.ONE_WRITABLE_SITE, Mutation.alwaysReturn("protocol.internal.site.SiteRecord#supersedes", Constants.FALSE)),
-mutant("site-waits-for-its-lost-leader","the standbys of a returning site do not start without their leader", OperatorCommand.SITE_DISASTER, Invariant.NO_OPERATION_STUCK, Mutation.alwaysReturn("agent.SiteLink#startsWithoutLeader", Constants.FALSE)),
-mutant("sites-share-a-timeline","a forced promotion takes a timeline number that the lost site has used", OperatorCommand.SITE_DISASTER, Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, Mutation.callYields("protocol.cluster.TimelineNumbers#after", "protocol.event.SiteRoleChanged#spentTimeline", Constants.EMPTY)),
-mutant("inventory-reverses-the-sites", "an old inventory restores the first direction", OperatorCommand.SITE_TOKEN, Invariant.NO_OPERATION_STUCK, Mutation.callYields("protocol.internal.site.SitePair#inForce", "protocol.internal.site.SiteRecord#generation", Constants.NONE)));
-}
+    static List<Mutant> all() {
+        return List.of(
+                mutant(
+                        "site-promoted-before-the-token",
+                        "a site is promoted without the WAL up to the token",
+                        OperatorCommand.SITE_TOKEN,
+                        Invariant.LOSS_WITHIN_RPO,
+                        Mutation.alwaysReturn(SITE + "SiteView#hasReached", Constants.TRUE),
+                        Mutation.alwaysReturn("agent.Leading#lacksWal", Constants.FALSE),
+                        Mutation.alwaysReturn("agent.ReplayGate#isPassed", Constants.TRUE)),
+                mutant(
+                        "site-resumes-without-a-refusal",
+                        "a demoted site becomes writable again although its token was not refused",
+                        OperatorCommand.SITE_SWITCHOVER,
+                        Invariant.LOSS_WITHIN_RPO,
+                        Mutation.callYields(
+                                SITE + "SiteProgress#afterToken", "java.util.Optional#equals", Constants.TRUE)),
+                mutant(
+                        "site-forgets-its-refusal",
+                        "a site confirms a refusal without recording it",
+                        OperatorCommand.SITE_REFUSAL,
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.alwaysReturn(SITE + "SiteSteps#refuse", Constants.NO_ONE)),
+                mutant(
+                        "site-is-not-fenced",
+                        "a site goes on writing after it has seen the other promoted",
+                        OperatorCommand.SITE_DISASTER,
+                        Invariant.ONE_WRITABLE_SITE,
+                        Mutation.alwaysReturn("protocol.internal.site.SiteRecord#supersedes", Constants.FALSE)),
+                mutant(
+                        "site-waits-for-its-lost-leader",
+                        "the standbys of a returning site do not start without their leader",
+                        OperatorCommand.SITE_DISASTER,
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.alwaysReturn("agent.SiteLink#startsWithoutLeader", Constants.FALSE)),
+                mutant(
+                        "sites-share-a-timeline",
+                        "a forced promotion takes a timeline number that the lost site has used",
+                        OperatorCommand.SITE_DISASTER,
+                        Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
+                        Mutation.callYields(
+                                "protocol.cluster.TimelineNumbers#after",
+                                "protocol.event.SiteRoleChanged#spentTimeline",
+                                Constants.EMPTY)),
+                mutant(
+                        "inventory-reverses-the-sites",
+                        "an old inventory restores the first direction",
+                        OperatorCommand.SITE_TOKEN,
+                        Invariant.NO_OPERATION_STUCK,
+                        Mutation.callYields(
+                                "protocol.internal.site.SitePair#inForce",
+                                "protocol.internal.site.SiteRecord#generation",
+                                Constants.NONE)));
+    }
 
-private static Mutant mutant(String name, String wrong, OperatorCommand round, Invariant expected, Mutation... mutations) {
-return new Mutant(name, Family.PROTOCOL, wrong, List.of(mutations), new Exposure.OfSize(3, Exposure.strike(1, 1, 0, new Fault.Command(round))), expected, MOST_SEEDS);
-}
+    private static Mutant mutant(
+            String name, String wrong, OperatorCommand round, Invariant expected, Mutation... mutations) {
+        return new Mutant(
+                name,
+                Family.PROTOCOL,
+                wrong,
+                List.of(mutations),
+                new Exposure.OfSize(3, Exposure.strike(1, 1, 0, new Fault.Command(round))),
+                expected,
+                MOST_SEEDS);
+    }
 }

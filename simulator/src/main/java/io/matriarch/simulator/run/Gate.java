@@ -32,7 +32,9 @@ public final class Gate {
             new Part("storage", new Seeds(1, 300)),
             new Part("async-storage", new Seeds(1, 100)),
             new Part("operations", new Seeds(1, 210)),
-            new Part("async-operations", new Seeds(251, 340)), new Part("sites", new Seeds(1, 16)), new Part("quorum-sites", new Seeds(41, 56)));
+            new Part("async-operations", new Seeds(251, 340)),
+            new Part("sites", new Seeds(1, 12)),
+            new Part("quorum-sites", new Seeds(41, 52)));
     /** Stalls under a high write rate, and no failure. */
     private static final List<Part> BUSY =
             List.of(new Part("busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));

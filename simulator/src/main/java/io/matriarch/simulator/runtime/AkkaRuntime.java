@@ -90,9 +90,11 @@ public final class AkkaRuntime implements AutoCloseable {
     }
 
     /** The same, and those of that id stay there until the trial ends. */
-public void use(String persistenceId, VirtualDatabase database) { trial.use(persistenceId, database); }
+    public void use(String persistenceId, VirtualDatabase database) {
+        trial.use(persistenceId, database);
+    }
 
-/** Starts an actor that ends with the trial. */
+    /** Starts an actor that ends with the trial. */
     public <T> ActorRef<T> spawn(Behavior<T> behavior) {
         var actor = Adapter.spawnAnonymous(system, behavior);
         spawned.add((InternalActorRef) Adapter.toClassic(actor));

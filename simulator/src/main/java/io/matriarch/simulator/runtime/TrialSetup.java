@@ -1,17 +1,17 @@
 package io.matriarch.simulator.runtime;
 
-import java.util.TreeMap;
-import java.util.Map;
 import akka.actor.ActorRef;
 import akka.actor.setup.Setup;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Where the plugins of an actor system find the database of the trial that is running. */
 final class TrialSetup extends Setup {
 
     private final Map<String, VirtualDatabase> byPersistenceId = new TreeMap<>();
-private @Nullable VirtualDatabase database;
+    private @Nullable VirtualDatabase database;
     private @Nullable ActorRef journal;
     private @Nullable ActorRef snapshots;
 
@@ -29,16 +29,21 @@ private @Nullable VirtualDatabase database;
         }
     }
 
-    VirtualDatabase database(String persistenceId) { return Objects.requireNonNull(byPersistenceId.getOrDefault(persistenceId, database), "the trial has no database");
+    VirtualDatabase database(String persistenceId) {
+        return Objects.requireNonNull(
+                byPersistenceId.getOrDefault(persistenceId, database), "the trial has no database");
     }
 
     void use(VirtualDatabase next) {
         database = next;
     }
 
-    void use(String persistenceId, VirtualDatabase own) { byPersistenceId.put(persistenceId, own); use(own); }
+    void use(String persistenceId, VirtualDatabase own) {
+        byPersistenceId.put(persistenceId, own);
+        use(own);
+    }
 
-void journalIs(ActorRef actor) {
+    void journalIs(ActorRef actor) {
         journal = actor;
     }
 
@@ -49,8 +54,8 @@ void journalIs(ActorRef actor) {
     /** Circuit breakers and answers that were on their way are of the last trial; where there are none, time is saved. */
     void renewPlugins() {
         var untouched = byPersistenceId.values().stream().allMatch(VirtualDatabase::leavesNoTrace);
-byPersistenceId.clear();
-if (database == null || (untouched && database.leavesNoTrace())) {
+        byPersistenceId.clear();
+        if (database == null || (untouched && database.leavesNoTrace())) {
             return;
         }
         if (journal != null) {

@@ -49,7 +49,8 @@ public final class VirtualJournal extends AsyncWriteJournal {
         var rows = new ArrayList<PersistentRepr>();
         writes.forEach(write -> rows.addAll(CollectionConverters.asJava(write.payload())));
         var promise = Futures.<Iterable<Optional<Exception>>>promise();
-        trial.database(rows.getFirst().persistenceId()).insert(asking, rows, () -> promise.success(List.of()), promise::failure);
+        trial.database(rows.getFirst().persistenceId())
+                .insert(asking, rows, () -> promise.success(List.of()), promise::failure);
         return promise.future();
     }
 
@@ -64,7 +65,8 @@ public final class VirtualJournal extends AsyncWriteJournal {
     public Future<Void> doAsyncReplayMessages(
             String persistenceId, long from, long to, long max, Consumer<PersistentRepr> reader) {
         var promise = Futures.<@Nullable Void>promise();
-        trial.database(persistenceId).replay(persistenceId, from, to, max, reader, () -> promise.success(null), promise::failure);
+        trial.database(persistenceId)
+                .replay(persistenceId, from, to, max, reader, () -> promise.success(null), promise::failure);
         return promise.future();
     }
 

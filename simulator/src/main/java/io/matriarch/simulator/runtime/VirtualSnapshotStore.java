@@ -34,7 +34,8 @@ public final class VirtualSnapshotStore extends SnapshotStore {
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
         var promise = Futures.<Optional<SelectedSnapshot>>promise();
-        trial.database(persistenceId).loadSnapshot(persistenceId, criteria.maxSequenceNr(), promise::success, promise::failure);
+        trial.database(persistenceId)
+                .loadSnapshot(persistenceId, criteria.maxSequenceNr(), promise::success, promise::failure);
         return promise.future();
     }
 
@@ -63,7 +64,8 @@ public final class VirtualSnapshotStore extends SnapshotStore {
 
     private Future<Void> delete(String persistenceId, long from, long to) {
         var promise = Futures.<@Nullable Void>promise();
-        trial.database(persistenceId).deleteSnapshots(persistenceId, from, to, () -> promise.success(null), promise::failure);
+        trial.database(persistenceId)
+                .deleteSnapshots(persistenceId, from, to, () -> promise.success(null), promise::failure);
         return promise.future();
     }
 }

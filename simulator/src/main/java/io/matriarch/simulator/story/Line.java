@@ -37,9 +37,11 @@ record Line(long atNanos, Mark mark, String who, String text, List<String> detai
         return new Line(atNanos, mark, who, text, List.of());
     }
 
-    Line at(String site) { return who.startsWith(site) ? this : new Line(atNanos, mark, site + " " + who, text, details); }
+    Line at(String site) {
+        return who.startsWith(site) ? this : new Line(atNanos, mark, site + " " + who, text, details);
+    }
 
-/** As it is printed; several lines when it has details. */
+    /** As it is printed; several lines when it has details. */
     String printed() {
         var printed = new StringBuilder(
                 String.format(Locale.ROOT, "%10.4f %c %-" + WHO_WIDTH + "s  %s", atNanos / 1e9, mark.sign, who, text));

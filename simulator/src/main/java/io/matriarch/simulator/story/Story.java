@@ -1,10 +1,10 @@
 package io.matriarch.simulator.story;
 
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Appeal;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
@@ -48,7 +48,7 @@ public final class Story implements History.Listener {
     }
 
     private final long untilNanos;
-private final TreeMap<ClusterName, Story> sites = new TreeMap<>();
+    private final TreeMap<ClusterName, Story> sites = new TreeMap<>();
     private final List<Line> lines = new ArrayList<>();
     private final Writes writes = new Writes(lines::add);
     private final TreeMap<InstanceId, Assignment> told = new TreeMap<>();
@@ -162,9 +162,10 @@ private final TreeMap<ClusterName, Story> sites = new TreeMap<>();
             case Happening.FaultEnded(var fault, var on) -> mark(at, Mark.FAULT, FAULT, Facts.over(fault, on));
             case Happening.Healed() ->
                 mark(at, Mark.FAULT, TRIAL, "all faults have ended; the cluster must now recover");
-            case Happening.AtSite(var site, var there) -> sites.computeIfAbsent(site, _ -> new Story(TO_THE_END)).on(at, there);
-case Happening.BetweenSites(var what) -> mark(at, Mark.FAULT, TRIAL, what);
-case Happening.TrialEnded() -> say(at, TRIAL, "ends");
+            case Happening.AtSite(var site, var there) ->
+                sites.computeIfAbsent(site, _ -> new Story(TO_THE_END)).on(at, there);
+            case Happening.BetweenSites(var what) -> mark(at, Mark.FAULT, TRIAL, what);
+            case Happening.TrialEnded() -> say(at, TRIAL, "ends");
         }
     }
 
@@ -172,7 +173,10 @@ case Happening.TrialEnded() -> say(at, TRIAL, "ends");
     public List<String> tell(TrialResult result) {
         writes.end();
         var all = new ArrayList<>(lines);
-sites.forEach((site, story) -> { story.writes.end(); story.lines.forEach(line -> all.add(line.at(site.value()))); });
+        sites.forEach((site, story) -> {
+            story.writes.end();
+            story.lines.forEach(line -> all.add(line.at(site.value())));
+        });
         result.outages().forEach(outage -> outage(all, outage));
         result.losses().forEach(loss -> all.add(Line.of(loss.atNanos(), Mark.OUTAGE, Writes.WHO, Facts.loss(loss))));
         result.violations().forEach(violation -> all.add(violated(violation)));

@@ -117,13 +117,13 @@ final class Injection {
     }
 
     /** On those nodes, whatever its target. The result ends it early. */
-Runnable happen(PlannedFault planned, List<Node> targets) {
+    Runnable happen(PlannedFault planned, List<Node> targets) {
         var on = targets.stream().map(node -> node.instance().value()).collect(Collectors.joining(", "));
         world.history.note(new Happening.FaultBegan(planned, on));
         var fault = new Ongoing(planned, on, start(planned.fault(), targets));
         ongoing.add(fault);
         world.time.after(planned.lasts(), () -> end(fault));
-return () -> end(fault);
+        return () -> end(fault);
     }
 
     /** Lets everything that is going on end. */

@@ -98,8 +98,9 @@ record PlannedCommands(World world) {
             case CHECK -> job(new SideJob.Check());
             case DRILL -> job(new DrillHistory(world.state()).next());
             case BRANCH -> job(new SideJob.Branch(Optional.empty(), SCHEDULED_IN, Optional.empty()));
-            case SITE_SWITCHOVER, SITE_ABORT, SITE_TOKEN, SITE_REFUSAL, SITE_DISASTER -> throw new IllegalArgumentException(name.word() + " needs two sites");
-case ROTATE -> new ClusterCommand.Rotate();
+            case SITE_SWITCHOVER, SITE_ABORT, SITE_TOKEN, SITE_REFUSAL, SITE_DISASTER ->
+                throw new IllegalArgumentException(name.word() + " needs two sites");
+            case ROTATE -> new ClusterCommand.Rotate();
             case ABORT -> new ClusterCommand.Abort(Optional.empty(), false);
         };
     }

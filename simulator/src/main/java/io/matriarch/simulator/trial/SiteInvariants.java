@@ -1,131 +1,186 @@
 package io.matriarch.simulator.trial;
 
-import java.util.List;
-import java.util.Map;
-import io.matriarch.simulator.invariant.Invariant;
-import java.util.TreeMap;
-import io.matriarch.simulator.runtime.EndlessException;
-import io.matriarch.simulator.fault.FaultKind;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import java.util.TreeSet;
-import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.simulator.fault.FaultKind;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
-import io.matriarch.simulator.world.postgres.VirtualPostgres;
-import java.util.Set;
-import java.util.Optional;
+import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.sla.Loss;
+import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.world.postgres.VirtualPostgres;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import io.matriarch.simulator.history.Happening;
-import java.time.Duration;
+
 /** What must hold between two sites at every moment, by their servers and disks. */
 final class SiteInvariants {
-/** For a primary that was running when the link came back: a login that times out, the next one, and the kill. */
-private static final long NOTICE_NANOS = Duration.ofSeconds(4).toNanos();
+    /** For a primary that was running when the link came back: a login that times out, the next one, and the kill. */
+    private static final long NOTICE_NANOS = Duration.ofSeconds(4).toNanos();
 
-private static final Duration LOOK_EVERY = Duration.ofMillis(100);
-private static final int MOST_EVENTS = 2_000;
-private static final long NEVER = Long.MAX_VALUE;
+    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final int MOST_EVENTS = 2_000;
+    private static final long NEVER = Long.MAX_VALUE;
 
-private record Commit(World site, long atNanos, Lsn end, Predicate<VirtualPostgres> readers) {}
+    private record Commit(World site, long atNanos, Lsn end, Predicate<VirtualPostgres> readers) {}
 
-final List<Violation> violations = new ArrayList<>();
-final List<Loss> losses = new ArrayList<>();
+    final List<Violation> violations = new ArrayList<>();
+    final List<Loss> losses = new ArrayList<>();
 
-private final TwoSites sites;
-private final List<Commit> commits = new ArrayList<>();
-private final Map<InstanceId, Long> agentStarts = new TreeMap<>();
-private final Set<InstanceId> unchecked = new TreeSet<>();
-private @Nullable World givenUp;
-private long reachableSinceNanos = NEVER;
-private long tokenNanos;
-private long lastWriteNanos;
-private long longestGapNanos;
-private int events;
+    private final TwoSites sites;
+    private final List<Commit> commits = new ArrayList<>();
+    private final Map<InstanceId, Long> agentStarts = new TreeMap<>();
+    private final Set<InstanceId> unchecked = new TreeSet<>();
+    private @Nullable World givenUp;
+    private long reachableSinceNanos = NEVER;
+    private long tokenNanos;
+    private long lastWriteNanos;
+    private long longestGapNanos;
+    private int events;
 
-SiteInvariants(TwoSites sites) {
-this.sites = sites;
-sites.both.forEach(site -> site.history.listen((at, happening) -> on(site, at, happening)));
-}
+    SiteInvariants(TwoSites sites) {
+        this.sites = sites;
+        sites.both.forEach(site -> site.history.listen((at, happening) -> on(site, at, happening)));
+    }
 
-void violated(Invariant invariant, String what) {
-if (violations.stream().noneMatch(known -> known.invariant() == invariant)) { violations.add(new Violation(invariant, sites.time.nowNanos(), what)); }
-}
+    void violated(Invariant invariant, String what) {
+        if (violations.stream().noneMatch(known -> known.invariant() == invariant)) {
+            violations.add(new Violation(invariant, sites.time.nowNanos(), what));
+        }
+    }
 
-private void on(World site, long at, Happening happening) {
-switch (happening) {
-case Happening.WriteAcknowledged write -> acknowledged(site, at, write);
-case Happening.BecameWritable became -> {
-unchecked.add(became.instance());
-TwoSites.primary(sites.other(site)).filter(_ -> givenUp == null).ifPresent(other -> violated(Invariant.ONE_WRITABLE_SITE, "%s becomes writable beside %s".formatted(became.instance(), other.instance())));
-}
-case Happening.EventPersisted persisted -> {
-if (persisted.event() instanceof SiteRoleChanged changed && changed.record().token().isPresent() && site != givenUp) { tokenNanos = at; }
-if (++events == MOST_EVENTS) { throw new EndlessException("%d events were journaled".formatted(events)); }
-}
-case Happening.AgentStarted(var instance) when !site.node(instance).postgres().isRunning() -> agentStarts.put(instance, at);
-case Happening.ForksMixed mixed -> violated(Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, "%s and %s have different timelines %s".formatted(mixed.instance(), mixed.upstream(), mixed.timeline()));
-case Happening.WritesUnguarded(var instance) -> violated(Invariant.WRITABLE_ONLY_UNDER_AUTHORITY, instance + " is made writable without its watchdog process");
-case Happening.AgentEnded(var instance, var why) when why.startsWith("broken: ") -> violated(Invariant.NOTHING_BREAKS, "the agent of %s: %s".formatted(instance, why));
-case Happening.OrchestratorEnded _ -> site.orchestrators.failures().forEach(why -> violated(Invariant.NOTHING_BREAKS, why));
-default -> {}
-}
-}
+    private void on(World site, long at, Happening happening) {
+        switch (happening) {
+            case Happening.WriteAcknowledged write -> acknowledged(site, at, write);
+            case Happening.BecameWritable became -> {
+                unchecked.add(became.instance());
+                TwoSites.primary(sites.other(site))
+                        .filter(_ -> givenUp == null)
+                        .ifPresent(other -> violated(
+                                Invariant.ONE_WRITABLE_SITE,
+                                "%s becomes writable beside %s".formatted(became.instance(), other.instance())));
+            }
+            case Happening.EventPersisted persisted -> {
+                if (persisted.event() instanceof SiteRoleChanged changed
+                        && changed.record().token().isPresent()
+                        && site != givenUp) {
+                    tokenNanos = at;
+                }
+                if (++events == MOST_EVENTS) {
+                    throw new EndlessException("%d events were journaled".formatted(events));
+                }
+            }
+            case Happening.AgentStarted(var instance)
+            when !site.node(instance).postgres().isRunning() -> agentStarts.put(instance, at);
+            case Happening.ForksMixed mixed ->
+                violated(
+                        Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
+                        "%s and %s have different timelines %s"
+                                .formatted(mixed.instance(), mixed.upstream(), mixed.timeline()));
+            case Happening.WritesUnguarded(var instance) ->
+                violated(
+                        Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
+                        instance + " is made writable without its watchdog process");
+            case Happening.AgentEnded(var instance, var why)
+            when why.startsWith("broken: ") ->
+                violated(Invariant.NOTHING_BREAKS, "the agent of %s: %s".formatted(instance, why));
+            case Happening.OrchestratorEnded _ ->
+                site.orchestrators.failures().forEach(why -> violated(Invariant.NOTHING_BREAKS, why));
+            default -> {}
+        }
+    }
 
-private void acknowledged(World site, long at, Happening.WriteAcknowledged write) {
-if (site == givenUp) {
-if (reachableSinceNanos <= Math.max(at - NOTICE_NANOS, agentStarts.getOrDefault(write.by(), 0L))) {
-violated(Invariant.ONE_WRITABLE_SITE, write.by() + " acknowledges a write although it reaches the promoted site");
-}
-return;
-}
-var server = site.node(write.by()).postgres();
-if (unchecked.remove(write.by())) { judge(site, server); }
-commits.add(new Commit(site, at, write.end(), server.readersOf(write.end())));
-longestGapNanos = Math.max(longestGapNanos, at - lastWriteNanos);
-lastWriteNanos = at;
-}
+    private void acknowledged(World site, long at, Happening.WriteAcknowledged write) {
+        if (site == givenUp) {
+            if (reachableSinceNanos <= Math.max(at - NOTICE_NANOS, agentStarts.getOrDefault(write.by(), 0L))) {
+                violated(
+                        Invariant.ONE_WRITABLE_SITE,
+                        write.by() + " acknowledges a write although it reaches the promoted site");
+            }
+            return;
+        }
+        var server = site.node(write.by()).postgres();
+        if (unchecked.remove(write.by())) {
+            judge(site, server);
+        }
+        commits.add(new Commit(site, at, write.end(), server.readersOf(write.end())));
+        longestGapNanos = Math.max(longestGapNanos, at - lastWriteNanos);
+        lastWriteNanos = at;
+    }
 
+    /** Only a failover within a site may lose commits: its own since the last token, up to {@code pg_rpo}. */
+    private void judge(World site, VirtualPostgres primary) {
+        var lost = commits.stream()
+                .filter(commit -> !commit.readers().test(primary))
+                .toList();
+        if (lost.isEmpty()) {
+            return;
+        }
+        var bytes = 1 + lost.getLast().end().bytesAheadOf(lost.getFirst().end());
+        if (bytes > site.bounds.rpoBytes()
+                || lost.stream().anyMatch(commit -> commit.site() != site || commit.atNanos() <= tokenNanos)) {
+            violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    "%s acknowledges writes without %d earlier ones".formatted(primary.self(), lost.size()));
+        }
+        losses.add(new Loss(FaultKind.COMMAND.word(), sites.time.nowNanos(), bytes, lost.size(), Optional.empty()));
+        commits.removeIf(commit -> !commit.readers().test(primary));
+    }
 
-/** Only a failover within a site may lose commits: its own since the last token, up to {@code pg_rpo}. */
-private void judge(World site, VirtualPostgres primary) {
-var lost = commits.stream().filter(commit -> !commit.readers().test(primary)).toList();
-if (lost.isEmpty()) { return; }
-var bytes = 1 + lost.getLast().end().bytesAheadOf(lost.getFirst().end());
-if (bytes > site.bounds.rpoBytes() || lost.stream().anyMatch(commit -> commit.site() != site || commit.atNanos() <= tokenNanos)) {
-violated(Invariant.LOSS_WITHIN_RPO, "%s acknowledges writes without %d earlier ones".formatted(primary.self(), lost.size()));
-}
-losses.add(new Loss(FaultKind.COMMAND.word(), sites.time.nowNanos(), bytes, lost.size(), Optional.empty()));
-commits.removeIf(commit -> !commit.readers().test(primary));
-}
+    /** The operator gives up that site, and those of its commits that have not reached every member of the other. */
+    void giveUp(World lost) {
+        givenUp = lost;
+        commits.removeIf(commit -> commit.site() == lost
+                && !sites.other(lost).all().stream().map(Node::postgres).allMatch(commit.readers()));
+        watchLink();
+    }
 
-/** The operator gives up that site, and those of its commits that have not reached every member of the other. */
-void giveUp(World lost) {
-givenUp = lost;
-commits.removeIf(commit -> commit.site() == lost && !sites.other(lost).all().stream().map(Node::postgres).allMatch(commit.readers()));
-watchLink();
-}
+    private void watchLink() {
+        var lost = givenUp;
+        if (lost == null) {
+            reachableSinceNanos = NEVER;
+            return;
+        }
+        var from = lost.all().iterator().next().place();
+        var reaches = TwoSites.primary(sites.other(lost))
+                .filter(primary -> lost.network.connects(from, primary.place()))
+                .isPresent();
+        reachableSinceNanos = reaches ? Math.min(reachableSinceNanos, sites.time.nowNanos()) : NEVER;
+        sites.time.after(LOOK_EVERY, this::watchLink);
+    }
 
-private void watchLink() {
-var lost = givenUp;
-if (lost == null) { reachableSinceNanos = NEVER; return; }
-var from = lost.all().iterator().next().place();
-var reaches = TwoSites.primary(sites.other(lost)).filter(primary -> lost.network.connects(from, primary.place())).isPresent();
-reachableSinceNanos = reaches ? Math.min(reachableSinceNanos, sites.time.nowNanos()) : NEVER;
-sites.time.after(LOOK_EVERY, this::watchLink);
-}
+    /** No site is given up any more. */
+    void rejoined() {
+        givenUp = null;
+    }
 
-/** No site is given up any more. */
-void rejoined() { givenUp = null; }
+    /** Whether a write was acknowledged since then, and every host that is up has it. */
+    boolean hasReplicatedSince(long nanos) {
+        return lastWriteNanos > nanos
+                && commits.stream()
+                        .filter(commit -> commit.atNanos() > nanos)
+                        .findFirst()
+                        .filter(commit -> sites.both.stream()
+                                .flatMap(site -> site.all().stream())
+                                .filter(Node::isUp)
+                                .map(Node::postgres)
+                                .allMatch(commit.readers()))
+                        .isPresent();
+    }
 
-/** Whether a write was acknowledged since then, and every host that is up has it. */
-boolean hasReplicatedSince(long nanos) {
-return lastWriteNanos > nanos && commits.stream().filter(commit -> commit.atNanos() > nanos).findFirst().filter(commit -> sites.both.stream().flatMap(site -> site.all().stream()).filter(Node::isUp).map(Node::postgres).allMatch(commit.readers())).isPresent();
-}
-
-/** The longest time without an acknowledged write since the last call. */
-Duration takeLongestGap() { var gap = Duration.ofNanos(longestGapNanos); longestGapNanos = 0; return gap; }
+    /** The longest time without an acknowledged write since the last call. */
+    Duration takeLongestGap() {
+        var gap = Duration.ofNanos(longestGapNanos);
+        longestGapNanos = 0;
+        return gap;
+    }
 }

@@ -1,134 +1,209 @@
 package io.matriarch.simulator.trial;
 
-import java.util.List;
-import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.simulator.fault.FaultPlan;
-import java.util.stream.Collectors;
-import io.matriarch.simulator.time.Chance;
-import io.matriarch.simulator.world.node.Node;
-import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.world.Network;
-import java.util.function.BiConsumer;
-import io.matriarch.protocol.spec.UpstreamSpec;
-import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.cluster.RunningOperations;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.simulator.world.postgres.VirtualPostgres;
-import java.util.Optional;
-import java.time.Duration;
-import java.util.function.Consumer;
-import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.internal.site.SiteRecord;
-import java.util.ArrayList;
-import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.world.Place;
-import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.protocol.spec.ClusterSettings;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
-import io.matriarch.simulator.history.Happening;
 import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.world.Network;
+import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.world.postgres.VirtualPostgres;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
 /** Two worlds on one clock and network, and what lies between them. At first {@code pg-a} is writable. */
 final class TwoSites {
-private static final int MOST_DELAY_MILLIS = 40;
-private static final long LATEST_REPEAT_NANOS = Duration.ofSeconds(40).toNanos();
+    private static final int MOST_DELAY_MILLIS = 40;
+    private static final long LATEST_REPEAT_NANOS = Duration.ofSeconds(40).toNanos();
 
-final List<World> both = new ArrayList<>();
-final History history;
-final VirtualTime time;
+    final List<World> both = new ArrayList<>();
+    final History history;
+    final VirtualTime time;
 
-private final Network network;
-private final RandomGenerator random;
-private final Duration delay;
-private final Holds holds = new Holds();
-private boolean partitioned;
-private boolean unreliable;
+    private final Network network;
+    private final RandomGenerator random;
+    private final Duration delay;
+    private final Holds holds = new Holds();
+    private boolean partitioned;
+    private boolean unreliable;
 
-TwoSites(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, Chance chance, History history) {
-this.history = history;
-time = runtime.time();
-random = chance.of("sites");
-network = new Network(time, chance.of("network"), settings.calibration().network());
-delay = Duration.ofMillis(random.nextInt(1, MOST_DELAY_MILLIS + 1));
-var declared = plan.sync().policy().declaredIn(settings.cluster());
-var first = spec("pg-a", 1, plan.nodes(), declared);
-var upstream = new UpstreamSpec(first.instances().getFirst().address(), declared.port());
-var specs = List.of(first, spec("pg-b", 2, settings.leastNodes(), declared.withInterior(declared.inside().from(upstream))));
-for (var i = 0; i < 2; i++) {
-var spec = specs.get(i);
-var paired = new ClusterSpec(spec.name(), SitePair.joining(spec.settings(), specs.get(1 - i)), spec.instances());
-var own = new History(time, history.precision());
-own.listen((_, happening) -> history.note(new Happening.AtSite(spec.name(), happening)));
-both.add(new World(runtime, settings, plan, random.nextLong(), own, new World.Site(paired, network, this::serverAt, 1_000L * i)));
-}
-eachWay((from, to) -> network.distance(from, to, delay));
-if (random.nextInt(4) > 0) {
-both.forEach(site -> site.all().forEach(Node::runUnderSystemd));
-}
-}
+    TwoSites(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, Chance chance, History history) {
+        this.history = history;
+        time = runtime.time();
+        random = chance.of("sites");
+        network = new Network(time, chance.of("network"), settings.calibration().network());
+        delay = Duration.ofMillis(random.nextInt(1, MOST_DELAY_MILLIS + 1));
+        var declared = plan.sync().policy().declaredIn(settings.cluster());
+        var first = spec("pg-a", 1, plan.nodes(), declared);
+        var upstream = new UpstreamSpec(first.instances().getFirst().address(), declared.port());
+        var specs = List.of(
+                first,
+                spec(
+                        "pg-b",
+                        2,
+                        settings.leastNodes(),
+                        declared.withInterior(declared.inside().from(upstream))));
+        for (var i = 0; i < 2; i++) {
+            var spec = specs.get(i);
+            var paired =
+                    new ClusterSpec(spec.name(), SitePair.joining(spec.settings(), specs.get(1 - i)), spec.instances());
+            var own = new History(time, history.precision());
+            own.listen((_, happening) -> history.note(new Happening.AtSite(spec.name(), happening)));
+            both.add(new World(
+                    runtime,
+                    settings,
+                    plan,
+                    random.nextLong(),
+                    own,
+                    new World.Site(paired, network, this::serverAt, 1_000L * i)));
+        }
+        eachWay((from, to) -> network.distance(from, to, delay));
+        if (random.nextInt(4) > 0) {
+            both.forEach(site -> site.all().forEach(Node::runUnderSystemd));
+        }
+    }
 
-private static ClusterSpec spec(String name, int subnet, int nodes, ClusterSettings settings) {
-var cluster = new ClusterName(name);
-return new ClusterSpec(cluster, settings, IntStream.rangeClosed(1, nodes).mapToObj(seq -> new InstanceSpec(new InstanceId(cluster, seq), new NodeAddress("10.0." + subnet + "." + seq), seq == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA)).toList());
-}
+    private static ClusterSpec spec(String name, int subnet, int nodes, ClusterSettings settings) {
+        var cluster = new ClusterName(name);
+        return new ClusterSpec(
+                cluster,
+                settings,
+                IntStream.rangeClosed(1, nodes)
+                        .mapToObj(seq -> new InstanceSpec(
+                                new InstanceId(cluster, seq),
+                                new NodeAddress("10.0." + subnet + "." + seq),
+                                seq == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA))
+                        .toList());
+    }
 
-private Optional<VirtualPostgres> serverAt(NodeAddress address) {
-return both.stream().flatMap(site -> site.all().stream()).filter(node -> node.address().equals(address)).map(Node::postgres).findFirst();
-}
+    private Optional<VirtualPostgres> serverAt(NodeAddress address) {
+        return both.stream()
+                .flatMap(site -> site.all().stream())
+                .filter(node -> node.address().equals(address))
+                .map(Node::postgres)
+                .findFirst();
+    }
 
-private void eachWay(BiConsumer<Place, Place> action) {
-for (var site : both) { site.all().forEach(from -> other(site).all().forEach(to -> action.accept(from.place(), to.place()))); }
-}
+    private void eachWay(BiConsumer<Place, Place> action) {
+        for (var site : both) {
+            site.all().forEach(from -> other(site).all().forEach(to -> action.accept(from.place(), to.place())));
+        }
+    }
 
-World other(World site) { return both.get(1 - both.indexOf(site)); }
+    World other(World site) {
+        return both.get(1 - both.indexOf(site));
+    }
 
-void note(String what) { history.note(new Happening.BetweenSites(what)); }
+    void note(String what) {
+        history.note(new Happening.BetweenSites(what));
+    }
 
-/** Makes them one installation, in which the cluster actors send each other commands. */
-void connectCouriers() {
-for (var site : both) {
-site.orchestrators.reach((_, command, answer) -> carry(() -> other(site).orchestrators.execute(command, reply -> carry(() -> answer.accept(reply)))));
-}
-}
+    /** Makes them one installation, in which the cluster actors send each other commands. */
+    void connectCouriers() {
+        for (var site : both) {
+            site.orchestrators.reach((_, command, answer) -> carry(() ->
+                    other(site).orchestrators.execute(command, reply -> carry(() -> answer.accept(reply)))));
+        }
+    }
 
-private void carry(Runnable arrival) {
-if (partitioned) { return; }
-if (!unreliable || random.nextInt(3) == 0) { time.after(delay, arrival); }
-if (unreliable && random.nextBoolean()) { time.afterNanos(random.nextLong(LATEST_REPEAT_NANOS), arrival); }
-}
+    private void carry(Runnable arrival) {
+        if (partitioned) {
+            return;
+        }
+        if (!unreliable || random.nextInt(3) == 0) {
+            time.after(delay, arrival);
+        }
+        if (unreliable && random.nextBoolean()) {
+            time.afterNanos(random.nextLong(LATEST_REPEAT_NANOS), arrival);
+        }
+    }
 
-/** Until the result is run. */
-Runnable disturbCouriers() { return toggle("loss, delay and repetition of courier messages", on -> unreliable = on); }
+    /** Until the result is run. */
+    Runnable disturbCouriers() {
+        return toggle("loss, delay and repetition of courier messages", on -> unreliable = on);
+    }
 
-/** Until the result is run. */
-Runnable partition() { return Holds.all(List.of(cutHosts(), toggle("partition between the orchestrators", on -> partitioned = on))); }
+    /** Until the result is run. */
+    Runnable partition() {
+        return Holds.all(List.of(cutHosts(), toggle("partition between the orchestrators", on -> partitioned = on)));
+    }
 
-/** The couriers still get through. */
-Runnable cutHosts() { return toggle("partition between the hosts of the sites", on -> eachWay(on ? network::cut : network::mend)); }
+    /** The couriers still get through. */
+    Runnable cutHosts() {
+        return toggle("partition between the hosts of the sites", on -> eachWay(on ? network::cut : network::mend));
+    }
 
-private Runnable toggle(String what, Consumer<Boolean> condition) {
-return holds.hold(what, () -> { note(what + " begins"); condition.accept(true); }, () -> { note(what + " ends"); condition.accept(false); });
-}
+    private Runnable toggle(String what, Consumer<Boolean> condition) {
+        return holds.hold(
+                what,
+                () -> {
+                    note(what + " begins");
+                    condition.accept(true);
+                },
+                () -> {
+                    note(what + " ends");
+                    condition.accept(false);
+                });
+    }
 
-static Optional<Node> primary(World site) { return site.all().stream().filter(node -> node.postgres().isWritable()).findFirst(); }
+    static Optional<Node> primary(World site) {
+        return site.all().stream().filter(node -> node.postgres().isWritable()).findFirst();
+    }
 
-static SiteRecord record(World site) { return SiteRecord.of(site.state().settings()); }
+    static SiteRecord record(World site) {
+        return SiteRecord.of(site.state().settings());
+    }
 
-/** The writable site, if every host that is up follows its primary and no operation runs. */
-Optional<World> settled() {
-return both.stream().filter(site -> primary(site).filter(primary -> isLedBy(site, primary, SiteRole.WRITABLE)
- && other(site).holder().filter(leader -> leader.postgres().isStreamingFrom(primary.instance()) && isLedBy(other(site), leader, SiteRole.STANDBY)).isPresent()).isPresent()).findFirst();
-}
+    /** The writable site, if every host that is up follows its primary and no operation runs. */
+    Optional<World> settled() {
+        return both.stream()
+                .filter(site -> primary(site)
+                        .filter(primary -> isLedBy(site, primary, SiteRole.WRITABLE)
+                                && other(site)
+                                        .holder()
+                                        .filter(leader -> leader.postgres().isStreamingFrom(primary.instance())
+                                                && isLedBy(other(site), leader, SiteRole.STANDBY))
+                                        .isPresent())
+                        .isPresent())
+                .findFirst();
+    }
 
-private boolean isLedBy(World site, Node leader, SiteRole role) {
-return site.all().stream().allMatch(node -> node == leader || !node.isUp() || node.postgres().isStreamingFrom(leader.instance()))
- && site.state().isLedBy(leader.instance()) && record(site).role() == role && site.state().suspicion().isEmpty() && RunningOperations.ids(site.state(), time.instant()).isEmpty();
-}
+    private boolean isLedBy(World site, Node leader, SiteRole role) {
+        return site.all().stream()
+                        .allMatch(node -> node == leader
+                                || !node.isUp()
+                                || node.postgres().isStreamingFrom(leader.instance()))
+                && site.state().isLedBy(leader.instance())
+                && record(site).role() == role
+                && site.state().suspicion().isEmpty()
+                && RunningOperations.ids(site.state(), time.instant()).isEmpty();
+    }
 
-String describe() {
-return both.stream().map(site -> "%s is %s (%s)".formatted(site.spec.name(), record(site).role().word(), Exits.phase(site))).collect(Collectors.joining(", "));
-}
+    String describe() {
+        return both.stream()
+                .map(site -> "%s is %s (%s)"
+                        .formatted(site.spec.name(), record(site).role().word(), Exits.phase(site)))
+                .collect(Collectors.joining(", "));
+    }
 }

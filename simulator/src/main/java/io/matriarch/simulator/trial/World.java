@@ -1,7 +1,5 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.simulator.world.postgres.Peers;
-import org.jspecify.annotations.Nullable;
 import io.matriarch.cluster.Surroundings;
 import io.matriarch.lease.EpochRecord;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -32,6 +30,7 @@ import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.node.VirtualConnector;
 import io.matriarch.simulator.world.orchestrator.Orchestrators;
 import io.matriarch.simulator.world.postgres.OutsidePrimary;
+import io.matriarch.simulator.world.postgres.Peers;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that one trial consists of: hosts with their servers and agents, etcd, orchestrators, clients. */
 final class World {
@@ -75,39 +75,51 @@ final class World {
     private final TreeMap<Integer, VirtualCaller> callers = new TreeMap<>();
     private final TreeMap<Integer, VirtualHandover> handovers = new TreeMap<>();
     private final Peers elsewhere;
-private ClusterState state;
+    private ClusterState state;
     private int replayed;
     private long operations;
     private long clockOffsetNanos;
     private boolean independent;
 
     /** What a world is given as one of two sites. */
-record Site(ClusterSpec spec, Network network, Peers servers, long firstOperation) {}
+    record Site(ClusterSpec spec, Network network, Peers servers, long firstOperation) {}
 
-World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history) { this(runtime, settings, plan, seed, history, null); }
+    World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history) {
+        this(runtime, settings, plan, seed, history, null);
+    }
 
-World(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, long seed, History history, @Nullable Site site) {
+    World(
+            AkkaRuntime runtime,
+            TrialSettings settings,
+            FaultPlan plan,
+            long seed,
+            History history,
+            @Nullable Site site) {
         this.runtime = runtime;
         this.time = runtime.time();
         this.history = history;
         var chance = new Chance(seed);
         var calibration = settings.calibration();
         elsewhere = site != null ? site.servers() : _ -> Optional.empty();
-operations = site != null ? site.firstOperation() : 0;
-network = site != null ? site.network() : new Network(time, chance.of("network"), calibration.network());
+        operations = site != null ? site.firstOperation() : 0;
+        network = site != null ? site.network() : new Network(time, chance.of("network"), calibration.network());
         etcd = new VirtualEtcd(time, chance, calibration, network, history);
         earlierEpoch(chance).filter(_ -> site == null).ifPresent(etcd::remember);
         outside = plan.standbyCluster()
                 ? Optional.of(new OutsidePrimary(time, chance, calibration, network, this::postgresAt))
                 : Optional.empty();
-        spec = site != null ? site.spec() : new ClusterSpec(
-                CLUSTER,
-                withBackups(
-                        plan,
-                        declared(plan.sync().policy().declaredIn(plan.zones().declaredIn(settings.cluster())))),
-                Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
+        spec = site != null
+                ? site.spec()
+                : new ClusterSpec(
+                        CLUSTER,
+                        withBackups(
+                                plan,
+                                declared(plan.sync()
+                                        .policy()
+                                        .declaredIn(plan.zones().declaredIn(settings.cluster())))),
+                        Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
         state = ClusterState.unknown(spec.name());
-bounds = settings.bounds();
+        bounds = settings.bounds();
         for (var instance : spec.instances()) {
             var postgres = new VirtualPostgres(
                     instance.id(), instance.address(), time, chance, calibration, network, this::postgresAt, history);
@@ -124,7 +136,13 @@ bounds = settings.bounds();
         }
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
         orchestrators = new Orchestrators(
-                runtime, time, chance, calibration, history, spec.name(), number -> surroundings(number, chance, settings));
+                runtime,
+                time,
+                chance,
+                calibration,
+                history,
+                spec.name(),
+                number -> surroundings(number, chance, settings));
         clients = new Clients(
                 time,
                 chance,
@@ -197,7 +215,8 @@ bounds = settings.bounds();
         return Optional.ofNullable(byAddress.get(address))
                 .map(Node::postgres)
                 .or(() -> outside.map(OutsidePrimary::postgres)
-                        .filter(server -> server.address().equals(address))).or(() -> elsewhere.at(address));
+                        .filter(server -> server.address().equals(address)))
+                .or(() -> elsewhere.at(address));
     }
 
     /** The processes of the orchestrators get no CPU, or get it again. */

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.world;
 
-import java.time.Duration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.time.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class Network {
         private double duplication;
         private double slowness = 1;
         private long lastArrivalNanos;
-private long distanceNanos;
+        private long distanceNanos;
 
         private Way(Place from, Place to) {
             this.from = from;
@@ -137,9 +137,11 @@ private long distanceNanos;
     }
 
     /** Every message in that direction takes so much longer, also after {@link #heal}. */
-public void distance(Place from, Place to, Duration delay) { way(from, to).distanceNanos = delay.toNanos(); }
+    public void distance(Place from, Place to, Duration delay) {
+        way(from, to).distanceNanos = delay.toNanos();
+    }
 
-/** Everything is open, and nothing is lost or slow. */
+    /** Everything is open, and nothing is lost or slow. */
     public void heal() {
         ways.values()
                 .forEach(all -> all.values().forEach(way -> {

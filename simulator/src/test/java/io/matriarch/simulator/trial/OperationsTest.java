@@ -43,6 +43,18 @@ class OperationsTest {
         var given = new HashSet<Class<?>>();
         var all = List.of(ClusterCommand.class.getPermittedSubclasses());
         try (var trial = new Trial(AkkaRuntime.create())) {
+            trial.run(
+                    SETTINGS,
+                    SETTINGS.draw(Profile.named("quorum-sites"), 41),
+                    41,
+                    History.Precision.MOMENTS,
+                    (_, happening) -> {
+                        if (happening
+                                instanceof
+                                Happening.AtSite(var _, Happening.CommandGiven(ClusterCommand.Site command))) {
+                            given.add(command.getClass());
+                        }
+                    });
             for (var seed = 1; seed <= SEEDS_OF_THE_GATE && !given.containsAll(all); seed++) {
                 var plan = SETTINGS.draw(PROFILE, seed);
                 if (!planned.containsAll(plan.commands())) {

@@ -145,10 +145,12 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
                 "the commits that its leader lacks");
         return switch (running.phase()) {
             case FOLLOWING ->
-                List.of(new Exit(
-                        new ClusterCommand.Site(new SiteRequest.Rejoin(), false),
-                        "matriarch site rejoin " + name,
-                        "the WAL that %s lacks, which goes to quarantine".formatted(view().peer())), forced);
+                List.of(
+                        new Exit(
+                                new ClusterCommand.Site(new SiteRequest.Rejoin(), false),
+                                "matriarch site rejoin " + name,
+                                "the WAL that %s lacks, which goes to quarantine".formatted(view().peer())),
+                        forced);
             case CATCHING_UP -> List.of(forced);
             case CHECKPOINT, STOPPING, DEMOTED, WITHDRAWING, REJOINING, PROMOTING -> List.of();
         };

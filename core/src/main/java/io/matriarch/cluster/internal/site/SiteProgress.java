@@ -1,6 +1,5 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
@@ -8,6 +7,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SiteSwitchEnded;
 import io.matriarch.protocol.id.InstanceId;
@@ -115,9 +115,7 @@ public final class SiteProgress {
                         ? steps.rejoin(running, "%s streams from %s".formatted(view.leader(), view.peer()))
                         : List.of();
             case REJOINING ->
-                view.isSteady()
-                                && view.follows()
-                                && (isLate || haveMembersRejoined())
+                view.isSteady() && view.follows() && (isLate || haveMembersRejoined())
                         ? List.of(steps.completed(
                                 running, "%s is the standby of %s".formatted(state.name(), view.peer())))
                         : List.of();
@@ -127,11 +125,18 @@ public final class SiteProgress {
     }
 
     /** A member that has yet to be rewound is unavailable, and counts as long as its agent reports. */
-private boolean haveMembersRejoined() {
-return state.instances().values().stream().filter(member -> !state.isLedBy(member.id()) && member.spec().mayLead() && member.task().isEmpty() && (member.membership() == Membership.JOINED || view.report(member.id()).isPresent())).map(InstanceState::id).allMatch(view::streams);
-}
+    private boolean haveMembersRejoined() {
+        return state.instances().values().stream()
+                .filter(member -> !state.isLedBy(member.id())
+                        && member.spec().mayLead()
+                        && member.task().isEmpty()
+                        && (member.membership() == Membership.JOINED
+                                || view.report(member.id()).isPresent()))
+                .map(InstanceState::id)
+                .allMatch(view::streams);
+    }
 
-private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLate) {
+    private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLate) {
         if (isLate || state.suspicion().isPresent() || !state.epoch().equals(running.epoch())) {
             return Optional.of(
                     steps.aborted(running, isLate ? "the checkpoint timed out" : "the primary has failed or changed"));
@@ -156,14 +161,16 @@ private Optional<ClusterEvent> afterCheckpoint(SiteSwitch running, boolean isLat
                 .filter(report -> report.accepted().equals(running.epoch()))
                 .map(AgentReport::postgres)
                 // An agent reports the end of WAL before it has read the control file.
-.filter(server -> server.isStopped() && server.position().isPresent() && server.system().isPresent());
+                .filter(server -> server.isStopped()
+                        && server.position().isPresent()
+                        && server.system().isPresent());
         if (!state.epoch().equals(running.epoch())) {
             return List.of(steps.aborted(running, "the cluster has moved on to another epoch"));
         }
         if (stopped.isPresent() && isCutOff()) {
-return List.of(steps.aborted(running, "no server of %s answers".formatted(view.peer())));
-}
-if (stopped.isPresent()) {
+            return List.of(steps.aborted(running, "no server of %s answers".formatted(view.peer())));
+        }
+        if (stopped.isPresent()) {
             var end = stopped.get().position().orElseThrow();
             var timeline = state.leader().orElseThrow().timeline();
             return isComplete(stopped.get(), timeline, end)
@@ -187,9 +194,11 @@ if (stopped.isPresent()) {
     }
 
     /** A WAL sender outlives a partition until its timeout, and a token would stop writes for as long as the partition lasts. */
-private boolean isCutOff() { return view.peerServers().findAny().isEmpty(); }
+    private boolean isCutOff() {
+        return view.peerServers().findAny().isEmpty();
+    }
 
-/** Its host may have restarted with a damaged or an older disk. */
+    /** Its host may have restarted with a damaged or an older disk. */
     private boolean isComplete(PostgresReport stopped, Timeline timeline, Lsn end) {
         return stopped.system().equals(state.system())
                 && context.seen().node(view.leader()).storage().damage().isEmpty()
@@ -202,8 +211,11 @@ private boolean isCutOff() { return view.peerServers().findAny().isEmpty(); }
 
     private Optional<ClusterEvent> afterToken(SiteSwitch running, boolean isLate) {
         // An agent that was stalled can still report the primary of before the last switch.
-var highest = running.token().orElseThrow().highestTimeline();
-if (view.superseding().isPresent() || view.peerPrimary().filter(primary -> primary.timeline().compareTo(highest) > 0).isPresent()) {
+        var highest = running.token().orElseThrow().highestTimeline();
+        if (view.superseding().isPresent()
+                || view.peerPrimary()
+                        .filter(primary -> primary.timeline().compareTo(highest) > 0)
+                        .isPresent()) {
             return Optional.of(following(running));
         }
         if (view.peerRecord().equals(running.token().map(SiteToken::refusal))) {

@@ -106,12 +106,17 @@ record SiteSteps(SiteView view) {
     }
 
     /** The other site may have been promoted with the token, on the next timeline. */
-List<ClusterEvent> resumeByForce(SiteSwitch running) {
-return List.of(new SiteRoleChanged(view.record(), Optional.of(new Timeline(view.highestTimeline().value() + UNSEEN_TIMELINES)), "it skips the timelines that %s may have used".formatted(view.peer()), view.now()),
-resume(running, "an operator states that %s is off".formatted(view.peer())));
-}
+    List<ClusterEvent> resumeByForce(SiteSwitch running) {
+        return List.of(
+                new SiteRoleChanged(
+                        view.record(),
+                        Optional.of(new Timeline(view.highestTimeline().value() + UNSEEN_TIMELINES)),
+                        "it skips the timelines that %s may have used".formatted(view.peer()),
+                        view.now()),
+                resume(running, "an operator states that %s is off".formatted(view.peer())));
+    }
 
-ClusterEvent withdraw(SiteSwitch running, String why) {
+    ClusterEvent withdraw(SiteSwitch running, String why) {
         return advance(
                 running.aborted(why),
                 Phase.WITHDRAWING,

@@ -103,7 +103,8 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
         named.put(NamedSetting.SITE_RECORD.key(), record.text());
         named.remove(NamedSetting.UPSTREAM_SLOT.key());
         // An interior that an upstream has left empty must equal that of the inventory.
-return withUpstream(settings.withNamed(named).withInterior(settings.inside()),
+        return withUpstream(
+                settings.withNamed(named).withInterior(settings.inside()),
                 of(settings)
                         .map(pair -> new UpstreamSpec(pair.hosts.getFirst(), pair.port))
                         .or(settings.inside()::upstream)

@@ -50,7 +50,9 @@ public enum OperatorCommand {
     SITE_DISASTER;
 
     /** Whether it needs a trial of two sites. */
-    public boolean needsTwoSites() { return compareTo(SITE_SWITCHOVER) >= 0; }
+    public boolean needsTwoSites() {
+        return compareTo(SITE_SWITCHOVER) >= 0;
+    }
 
     /** In plans: such as {@code rolling-restart}. */
     public String word() {

@@ -80,7 +80,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private final VirtualLease lease;
     private final VirtualFenceWatch fence;
     private final VirtualUpgradeWorker upgrades;
-private final VirtualSiteProbes otherSite;
+    private final VirtualSiteProbes otherSite;
     private final NodeClock.Timer wake;
     private final ArrayDeque<Input> inputs = new ArrayDeque<>();
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
@@ -126,7 +126,7 @@ private final VirtualSiteProbes otherSite;
                 .lease(host.place(), host.instance(), config.settings().namespace());
         fence = new VirtualFenceWatch(this, host);
         upgrades = new VirtualUpgradeWorker(host, this);
-otherSite = new VirtualSiteProbes(host, this, this::put);
+        otherSite = new VirtualSiteProbes(host, this, this::put);
         var takeover = new VirtualTakeover(host, handover, this, lease);
         wake = host.clock().timer(() -> execute(this::tick));
         lookNanos = host.postgres().drawLookNanos();
@@ -391,7 +391,7 @@ otherSite = new VirtualSiteProbes(host, this, this::put);
         if (!ended) {
             sleep(step);
             upgrades.pursue();
-otherSite.pursue(step.next());
+            otherSite.pursue(step.next());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.world.orchestrator;
 
-import io.matriarch.cluster.internal.site.SiteCourier;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
@@ -10,6 +9,7 @@ import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Surroundings;
+import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.persistence.journal.JournalHead;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -66,7 +66,7 @@ public final class Orchestrators {
     private final List<Integer> up = new ArrayList<>();
     private final TreeMap<Integer, Hosting> hosting = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
-private SiteCourier.Clusters others = SiteCourier.Clusters.NONE;
+    private SiteCourier.Clusters others = SiteCourier.Clusters.NONE;
 
     /** One orchestrator's actor, from when it was started until it is gone. */
     private final class Hosting implements HostedCluster.Host {
@@ -148,9 +148,11 @@ private SiteCourier.Clusters others = SiteCourier.Clusters.NONE;
     }
 
     /** The other clusters of the installation. Call it before {@link #start}. */
-public void reach(SiteCourier.Clusters clusters) { others = clusters; }
+    public void reach(SiteCourier.Clusters clusters) {
+        others = clusters;
+    }
 
-/** Both run; the first hosts the cluster. */
+    /** Both run; the first hosts the cluster. */
     public void start() {
         for (var number = 1; number <= COUNT; number++) {
             up.add(number);
@@ -168,7 +170,8 @@ public void reach(SiteCourier.Clusters clusters) { others = clusters; }
         var behavior = ClusterActor.create(
                 cluster,
                 PersistenceId.of(PersistenceIds.CLUSTER_ENTITY, cluster.value()),
-                surroundingsOf.apply(number), others);
+                surroundingsOf.apply(number),
+                others);
         next.shard = runtime.spawn(HostedCluster.create(behavior, next));
     }
 

@@ -1,9 +1,9 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.protocol.internal.site.SiteRecord;
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.agent.ParameterReport;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,8 @@ record Parameters(
         long walKeepBytes,
         long slotKeepBytes,
         String sharedBuffers,
-        String mark, Optional<SiteRecord> site) {
+        String mark,
+        Optional<SiteRecord> site) {
 
     private static final String SHARED_BUFFERS = "shared_buffers";
 
@@ -52,7 +53,9 @@ record Parameters(
 
     static Parameters of(ServerSettings settings) {
         var declared = settings.cluster();
-        return declared.parameters().isEmpty() && declared.around().backups().isEmpty() && !SitePair.isIn(declared) ? DEFAULTS : of(declared);
+        return declared.parameters().isEmpty() && declared.around().backups().isEmpty() && !SitePair.isIn(declared)
+                ? DEFAULTS
+                : of(declared);
     }
 
     /** @throws NumberFormatException when PostgreSQL would not start with them */
@@ -66,7 +69,8 @@ record Parameters(
                 bytes(declared, "wal_keep_size"),
                 bytes(declared, "max_slot_wal_keep_size"),
                 value(declared, SHARED_BUFFERS),
-                settings.parameterMark(), SitePair.of(settings).map(_ -> SiteRecord.of(settings)));
+                settings.parameterMark(),
+                SitePair.of(settings).map(_ -> SiteRecord.of(settings)));
     }
 
     /** What a server says that was started with these and has read {@code others} since. */

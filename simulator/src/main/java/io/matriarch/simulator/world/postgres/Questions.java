@@ -1,13 +1,13 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.protocol.internal.site.PeerServer;
-import java.util.List;
-import java.util.Optional;
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.agent.postgres.Fitness;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.site.PeerServer;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What an agent asks a leader over the network, and what follows from it for its own data directory. */
@@ -56,21 +56,37 @@ final class Questions {
     }
 
     /** The answer is as old as its way back. */
-void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) {
-var machine = agent.machine;
-peers.at(target).map(VirtualPostgres::server).ifPresent(peer -> machine.network.send(machine.place, peer.machine.place, () -> {
-if (peer.acts()) {
-var shown = Optional.of(peer).filter(_ -> answer(peer) instanceof Answer.Value).map(_ -> shown(target, peer));
-machine.network.send(peer.machine.place, machine.place, () -> done.accept(shown));
-}}));
-}
+    void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) {
+        var machine = agent.machine;
+        peers.at(target)
+                .map(VirtualPostgres::server)
+                .ifPresent(peer -> machine.network.send(machine.place, peer.machine.place, () -> {
+                    if (peer.acts()) {
+                        var shown = Optional.of(peer)
+                                .filter(_ -> answer(peer) instanceof Answer.Value)
+                                .map(_ -> shown(target, peer));
+                        machine.network.send(peer.machine.place, machine.place, () -> done.accept(shown));
+                    }
+                }));
+    }
 
-private static PeerServer shown(NodeAddress address, Server peer) {
-var data = peer.data();
-return new PeerServer(address, data.system, peer.isPrimary(), data.branch.timeline, peer.parameters().site(), Optional.empty(), Optional.empty(), List.of(), List.of(), new Lsn(peer.isPrimary() ? data.flushed : peer.replayed()), Optional.empty());
-}
+    private static PeerServer shown(NodeAddress address, Server peer) {
+        var data = peer.data();
+        return new PeerServer(
+                address,
+                data.system,
+                peer.isPrimary(),
+                data.branch.timeline,
+                peer.parameters().site(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                new Lsn(peer.isPrimary() ? data.flushed : peer.replayed()),
+                Optional.empty());
+    }
 
-/** Whether what is said reaches it and comes back. */
+    /** Whether what is said reaches it and comes back. */
     boolean isHeard(Server peer) {
         return peer.machine.isUp()
                 && !peer.machine.isStalled()

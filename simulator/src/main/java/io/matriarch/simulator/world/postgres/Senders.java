@@ -1,7 +1,7 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
+import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,8 @@ final class Senders {
     /** The one whose standby is {@code instance}. */
     Optional<WalStream> to(InstanceId instance) {
         return all.stream()
-                .filter(stream -> stream.down.machine.self.equals(instance) || StandbyName.isOf(instance, stream.name()))
+                .filter(stream ->
+                        stream.down.machine.self.equals(instance) || StandbyName.isOf(instance, stream.name()))
                 .findFirst();
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.agent.Action;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
@@ -13,6 +12,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
@@ -143,9 +143,11 @@ public final class VirtualPostgres {
     }
 
     /** Asks a server of the other site what it is. {@code done} is not called if the network or that host is silent. */
-public void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) { questions.askPeer(target, done); }
+    public void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) {
+        questions.askPeer(target, done);
+    }
 
-/** Mostly nothing: a leader that is about to hand over may have been written to for long, and has all that to write first. */
+    /** Mostly nothing: a leader that is about to hand over may have been written to for long, and has all that to write first. */
     private long busyNanos() {
         return checkpoints.nextInt(BUSY_IN) == 0 ? checkpoints.nextLong(LONGEST_CHECKPOINT_NANOS) : 0;
     }
@@ -307,9 +309,7 @@ public void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) { q
         return server.isWritable();
     }
 
-    
-
-/** Whether any process of it runs. */
+    /** Whether any process of it runs. */
     public boolean isRunning() {
         return server.isRunning();
     }

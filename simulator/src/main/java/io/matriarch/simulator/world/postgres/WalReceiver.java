@@ -1,8 +1,8 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.world.postgres.Slots.Slot;
 import java.util.Objects;
@@ -289,8 +289,13 @@ final class WalReceiver {
     }
 
     private String name() {
-        var isLink = server.parameters().site().isPresent() && upstream().flatMap(target -> server.peers.at(target.address())).filter(peer -> !server.isOfSameCluster(peer.server())).isPresent();
-return StandbyName.of(isLink ? SitePair.LINK : server.machine.self, upstream().flatMap(Upstream::epoch));
+        var isLink = server.parameters().site().isPresent()
+                && upstream()
+                        .flatMap(target -> server.peers.at(target.address()))
+                        .filter(peer -> !server.isOfSameCluster(peer.server()))
+                        .isPresent();
+        return StandbyName.of(
+                isLink ? SitePair.LINK : server.machine.self, upstream().flatMap(Upstream::epoch));
     }
 
     /** What the upstream, or the standby itself, says against it. */
