@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
@@ -49,7 +50,10 @@ final class StandbyLeading {
         var held = LeaseKeeping.isHeldFor(turn, goal);
         var refusal = turn.obstacle();
         var upstream = AgentDecider.upstream(turn);
-        if (upstream.isEmpty()) {
+        if (goal.site().filter(record -> record.role() == SiteRole.FENCED).isPresent()) {
+// If it streamed, members with more WAL would be rewound to it.
+runAlone(turn, "this site is fenced until `matriarch site rejoin`");
+} else if (upstream.isEmpty()) {
             runAlone(turn, "the other site has no reachable primary");
         } else if (goal.site().filter(record -> record.role().keepsWal()).isPresent()) {
             followWithoutLoss(turn, upstream.get());

@@ -58,7 +58,7 @@ record Site(AdoptionLab lab, String name, int firstHost) {
                       hosts:
                         %2$s: { pg_seq: 1, pg_role: primary, %5$s }
                         %3$s: { pg_seq: 2, pg_role: replica }
-                        %4$s: { pg_seq: 3, pg_role: replica, %6$s }
+                        %4$s: { pg_seq: 3, %6$s }
                       vars: { pg_cluster: %1$s, pg_users: [ { name: app, password: app-secret } ], pg_exporter_enabled: false, %7$s }
                 """.formatted(
                         name, address(), lab.address(firstHost + 1), lab.address(firstHost + 2), first, third, vars);

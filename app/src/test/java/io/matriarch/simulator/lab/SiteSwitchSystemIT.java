@@ -122,7 +122,7 @@ lab.await("a backup", () -> lab.matriarch("backup", east.name()).exitCode() == 0
         var vars =
                 "pg_rpo: %d, pg_parameters: { shared_buffers: 32MB, max_connections: 200 }, pg_upstream_sslmode: verify-full, pgbackrest_repo: { local: { path: %s/repository } }"
                         .formatted(rpo, lab.files().nodes());
-        return east.apply(east.group("", "pg_delay: 5s", vars)
-                + west.group("pg_upstream: " + east.address(), "pg_delay: 5s", vars));
+        return east.apply(east.group("", "pg_role: delayed, pg_delay: 5s", vars)
+                + west.group("pg_upstream: " + east.address(), "pg_role: delayed, pg_delay: 5s", vars));
     }
 }

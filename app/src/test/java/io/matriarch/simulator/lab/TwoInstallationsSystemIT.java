@@ -205,7 +205,7 @@ var needed = "select count(*) from pg_ls_waldir() where name = '%s'"
     }
 
     private String apply(Site site, Site other, String upstream) {
-        return site.apply(site.group(upstream, "", """
+        return site.apply(site.group(upstream, "pg_role: replica", """
                 pg_rpo: 0, pg_site_peer: %s, pg_site_hosts: '%s', pg_upstream_sslmode: require, patroni_password: rest-secret, \
                 pg_dbsu_password: super-secret, pg_replication_password: stream-secret, pgbackrest_repo: { local: { path: %s/repository } }, \
                 pg_parameters: { shared_buffers: 32MB, wal_keep_size: 32MB, max_slot_wal_keep_size: 192MB }""".formatted(

@@ -34,6 +34,9 @@ record SiteSteps(SiteView view) {
     /** For the failovers that a lost site may have had unseen. A skipped number does no harm; one that is used twice costs a clone. */
     private static final int UNSEEN_TIMELINES = 10;
 
+/** The lost site may have issued a token and resumed by force, unseen. It must not outrank this one when it returns. */
+private static final int UNSEEN_GENERATIONS = 10;
+
     SiteSwitch begun(OperationId operation, Phase phase, boolean coordinated) {
         return new SiteSwitch(
                 operation, phase, view.now(), coordinated, view.state().epoch(), Optional.empty(), Optional.empty());
@@ -155,7 +158,7 @@ record SiteSteps(SiteView view) {
         return List.of(
                 new SiteRoleChanged(
                         SiteRecord.of(
-                                Math.max(
+                                UNSEEN_GENERATIONS + Math.max(
                                         view.nextGeneration(),
                                         running.token()
                                                 .map(SiteToken::generation)
