@@ -1,6 +1,5 @@
 package io.matriarch.agent;
 
-import java.util.stream.Stream;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.PeerServer;
@@ -10,6 +9,7 @@ import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the leader of a standby site does with the clients of its primary service: it passes them on, or holds them during a switch. */
 record SiteClients(AgentState state) {
@@ -47,9 +47,15 @@ record SiteClients(AgentState state) {
 
     /** Two sites on one network may declare the same address, and then only the writable one has it. */
     boolean needsVirtualIp(NodeAddress own) {
-        if (target().isEmpty() && !areHeld()) { return false; }
-var known = Stream.concat(state.probe().site().primary().stream(), state.probe().site().servers()).toList();
-return !known.isEmpty() && known.stream().noneMatch(server -> server.virtualIp().equals(Optional.of(own)));
+        if (target().isEmpty() && !areHeld()) {
+            return false;
+        }
+        var known = Stream.concat(
+                        state.probe().site().primary().stream(),
+                        state.probe().site().servers())
+                .toList();
+        return !known.isEmpty()
+                && known.stream().noneMatch(server -> server.virtualIp().equals(Optional.of(own)));
     }
 
     boolean awaitsPrimary() {

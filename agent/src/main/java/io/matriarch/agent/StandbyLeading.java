@@ -1,12 +1,12 @@
 package io.matriarch.agent;
 
-import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Lead;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,9 +51,9 @@ final class StandbyLeading {
         var refusal = turn.obstacle();
         var upstream = AgentDecider.upstream(turn);
         if (goal.site().filter(record -> record.role() == SiteRole.FENCED).isPresent()) {
-// If it streamed, members with more WAL would be rewound to it.
-runAlone(turn, "this site is fenced until `matriarch site rejoin`");
-} else if (upstream.isEmpty()) {
+            // If it streamed, members with more WAL would be rewound to it.
+            runAlone(turn, "this site is fenced until `matriarch site rejoin`");
+        } else if (upstream.isEmpty()) {
             runAlone(turn, "the other site has no reachable primary");
         } else if (goal.site().filter(record -> record.role().keepsWal()).isPresent()) {
             followWithoutLoss(turn, upstream.get());

@@ -1,6 +1,5 @@
 package io.matriarch.cluster;
 
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -14,6 +13,7 @@ import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
@@ -98,10 +98,14 @@ final class AdoptionProgress {
         if (silent.size() == state.instances().size() || (!silent.isEmpty() && !hasWaitedForReports())) {
             return waitFor(silent);
         }
-        if (!SitePair.isIn(state.settings()) && found.reports().flatMap(report -> report.site().stream()).anyMatch(site -> site.own().generation() > 0)) {
-return new Step.Wait("its hosts are one of two sites that have changed places; apply an inventory that declares the other in pg_site_peer");
-}
-var members = newer.map(this::membershipChanges).orElse(List.of());
+        if (!SitePair.isIn(state.settings())
+                && found.reports()
+                        .flatMap(report -> report.site().stream())
+                        .anyMatch(site -> site.own().generation() > 0)) {
+            return new Step.Wait(
+                    "its hosts are one of two sites that have changed places; apply an inventory that declares the other in pg_site_peer");
+        }
+        var members = newer.map(this::membershipChanges).orElse(List.of());
         if (!members.isEmpty()) {
             return new Step.Persist(members);
         }

@@ -86,7 +86,8 @@ public record ApplyPlan(List<PlanStep> steps) {
             var contradictions = new Contradictions(inventory.file(), errors);
             contradictions.check(declared.spec(), state, tenants, running);
             contradictions.checkUpstream(declared, state, nodes);
-SitePairs.contradiction(declared.spec(), current).ifPresent(rule -> contradictions.add(name.value(), "", rule));
+            SitePairs.contradiction(declared.spec(), current)
+                    .ifPresent(rule -> contradictions.add(name.value(), "", rule));
             AdoptedSettings.contradictions(declared.spec(), state)
                     .forEach(rule -> contradictions.add(name.value(), "", rule));
             declared.spec()

@@ -37,7 +37,10 @@ final class SitePairs {
             pairs.settings(name)
                     .inside()
                     .upstream()
-                    .filter(upstream -> upstream.delay().isEmpty() && pairs.settings(name).declared(NamedSetting.UPSTREAM_SLOT).isEmpty())
+                    .filter(upstream -> upstream.delay().isEmpty()
+                            && pairs.settings(name)
+                                    .declared(NamedSetting.UPSTREAM_SLOT)
+                                    .isEmpty())
                     .flatMap(upstream -> UpstreamReader.owner(upstream, clusters))
                     .filter(owner -> owner.settings().inside().upstream().isEmpty())
                     .ifPresent(owner -> standbys.computeIfAbsent(owner.name(), _ -> new ArrayList<>())
@@ -157,20 +160,33 @@ final class SitePairs {
         return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
     }
 
-/** What would leave two writable sites, or a standby site without its primary. */
-static Optional<String> contradiction(ClusterSpec declared, Map<ClusterName, ClusterState> current) {
-var pair = SitePair.of(declared.settings());
-if (pair.isEmpty()) { return Optional.empty(); }
-var name = declared.name();
-var peer = pair.get().peer();
-var state = current.getOrDefault(name, ClusterState.unknown(name));
-var isWritable = declared.settings().inside().upstream().isEmpty();
-if (!ApplyPlan.isThere(state)) {
-return Optional.ofNullable(current.get(peer)).filter(other -> isWritable && ApplyPlan.isThere(other) && SiteRecord.of(other.settings()).supersedes(0))
-.map(_ -> "%s is the writable site, so a new cluster at this site needs pg_upstream".formatted(peer));
-}
-if (state.isStandby() && isWritable) { return Optional.of("one of two sites is promoted with `matriarch site`, not by removing pg_upstream; pg_site_peer: none dissolves the pair"); }
-var dependsOnPeer = state.siteSwitch().isPresent() || (state.isStandby() && SiteRecord.of(state.settings()).generation() > 0);
-return SitePair.of(state.settings()).map(SitePair::peer).filter(present -> dependsOnPeer && !present.equals(peer)).map(present -> "its other site is %s, not %s; name it in pg_site_peer".formatted(present, peer));
-}
+    /** What would leave two writable sites, or a standby site without its primary. */
+    static Optional<String> contradiction(ClusterSpec declared, Map<ClusterName, ClusterState> current) {
+        var pair = SitePair.of(declared.settings());
+        if (pair.isEmpty()) {
+            return Optional.empty();
+        }
+        var name = declared.name();
+        var peer = pair.get().peer();
+        var state = current.getOrDefault(name, ClusterState.unknown(name));
+        var isWritable = declared.settings().inside().upstream().isEmpty();
+        if (!ApplyPlan.isThere(state)) {
+            return Optional.ofNullable(current.get(peer))
+                    .filter(other -> isWritable
+                            && ApplyPlan.isThere(other)
+                            && SiteRecord.of(other.settings()).supersedes(0))
+                    .map(_ ->
+                            "%s is the writable site, so a new cluster at this site needs pg_upstream".formatted(peer));
+        }
+        if (state.isStandby() && isWritable) {
+            return Optional.of(
+                    "one of two sites is promoted with `matriarch site`, not by removing pg_upstream; pg_site_peer: none dissolves the pair");
+        }
+        var dependsOnPeer = state.siteSwitch().isPresent()
+                || (state.isStandby() && SiteRecord.of(state.settings()).generation() > 0);
+        return SitePair.of(state.settings())
+                .map(SitePair::peer)
+                .filter(present -> dependsOnPeer && !present.equals(peer))
+                .map(present -> "its other site is %s, not %s; name it in pg_site_peer".formatted(present, peer));
+    }
 }

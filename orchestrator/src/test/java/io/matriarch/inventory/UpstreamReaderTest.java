@@ -1,11 +1,5 @@
 package io.matriarch.inventory;
 
-import java.util.Optional;
-import io.matriarch.protocol.internal.site.SiteRecord;
-import io.matriarch.protocol.internal.site.SiteRole;
-import io.matriarch.protocol.event.SiteRoleChanged;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.internal.site.SitePair;
 import static io.matriarch.inventory.Inventories.accepted;
 import static io.matriarch.inventory.Inventories.assertError;
 import static io.matriarch.inventory.Inventories.cluster;
@@ -16,14 +10,20 @@ import io.matriarch.inventory.ApplyPlan.Outcome;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.AccessRule;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class UpstreamReaderTest {
@@ -188,50 +188,74 @@ class UpstreamReaderTest {
                 .contains(new PlanStep.Promote(COPY, new UpstreamSpec(new NodeAddress("10.1.0.1"), 5432)));
     }
 
+    @Test
+    void theOnlyStandbyClusterIsTheOtherSiteAndTheWayBackIsEncryptedToo() {
+        var orders = cluster(accepted(withACopyOf("10.1.0.2", "pg_upstream_sslmode: verify-full")), "orders")
+                .spec()
+                .settings();
+        assertThat(SitePair.of(orders))
+                .contains(new SitePair(
+                        COPY, List.of(new NodeAddress("10.2.0.1"), new NodeAddress("10.2.0.2")), 5432, true));
+        assertThat(orders.declared(NamedSetting.UPSTREAM_SSLMODE)).contains("verify-full");
+    }
 
-@Test
-void theOnlyStandbyClusterIsTheOtherSiteAndTheWayBackIsEncryptedToo() {
-var orders = cluster(accepted(withACopyOf("10.1.0.2", "pg_upstream_sslmode: verify-full")), "orders").spec().settings();
-assertThat(SitePair.of(orders)).contains(new SitePair(COPY, List.of(new NodeAddress("10.2.0.1"), new NodeAddress("10.2.0.2")), 5432, true));
-assertThat(orders.declared(NamedSetting.UPSTREAM_SSLMODE)).contains("verify-full");
-}
+    @Test
+    void aDelayedCopyAndOneThatDeclinesAreNoSites() {
+        for (var text : List.of(
+                withACopyOf("10.1.0.2, pg_delay: 1h"),
+                withACopyOf("10.1.0.2", "pg_site_peer: none"),
+                withACopyOf("10.1.0.2", "pg_upstream_slot: mine"),
+                withACopyOf(""))) {
+            assertThat(accepted(text).clusters().values())
+                    .noneMatch(declared -> SitePair.isIn(declared.spec().settings()));
+        }
+    }
 
-@Test
-void aDelayedCopyAndOneThatDeclinesAreNoSites() {
-for (var text : List.of(withACopyOf("10.1.0.2, pg_delay: 1h"), withACopyOf("10.1.0.2", "pg_site_peer: none"), withACopyOf("10.1.0.2", "pg_upstream_slot: mine"), withACopyOf(""))) {
-assertThat(accepted(text).clusters().values()).noneMatch(declared -> SitePair.isIn(declared.spec().settings()));
-}
-}
+    @Test
+    void anIncompletePairIsRefused() {
+        assertThat(Inventories.refused(withACopyOf("", "pg_site_peer: elsewhere"))
+                        .toString())
+                .contains("pg_site_peer needs pg_site_hosts");
+        assertThat(Inventories.refused(withACopyOf("", "pg_site_hosts: 10.3.0.1"))
+                        .toString())
+                .contains("pg_site_hosts needs pg_site_peer");
+        assertThat(Inventories.refused(withACopyOf("", "pg_site_peer: elsewhere", "pg_site_hosts: 10.2.0.2"))
+                        .toString())
+                .contains("must not contain a host of this cluster");
+    }
 
-@Test
-void anIncompletePairIsRefused() {
-assertThat(Inventories.refused(withACopyOf("", "pg_site_peer: elsewhere")).toString()).contains("pg_site_peer needs pg_site_hosts");
-assertThat(Inventories.refused(withACopyOf("", "pg_site_hosts: 10.3.0.1")).toString()).contains("pg_site_hosts needs pg_site_peer");
-assertThat(Inventories.refused(withACopyOf("", "pg_site_peer: elsewhere", "pg_site_hosts: 10.2.0.2")).toString()).contains("must not contain a host of this cluster");
-}
+    private static ClusterState registered(String name) {
+        var spec = cluster(accepted(withACopyOf("10.1.0.2")), name).spec();
+        return ClusterState.unknown(spec.name())
+                .evolve(new ClusterRegistered(spec.name(), spec.settings(), Instant.EPOCH));
+    }
 
-private static ClusterState registered(String name) {
-var spec = cluster(accepted(withACopyOf("10.1.0.2")), name).spec();
-return ClusterState.unknown(spec.name()).evolve(new ClusterRegistered(spec.name(), spec.settings(), Instant.EPOCH));
-}
+    private static ClusterState switched(String name, SiteRole role) {
+        return registered(name)
+                .evolve(new SiteRoleChanged(SiteRecord.of(1, role), Optional.empty(), "", Instant.EPOCH));
+    }
 
-private static ClusterState switched(String name, SiteRole role) { return registered(name).evolve(new SiteRoleChanged(SiteRecord.of(1, role), Optional.empty(), "", Instant.EPOCH)); }
+    @Test
+    void noInventoryMakesASecondWritableSite() {
+        assertThat(contradictions(withACopyOf("", "pg_site_peer: orders"), Map.of(COPY, registered("copy"))))
+                .anyMatch(line -> line.contains("not by removing pg_upstream"));
+        assertThat(contradictions(withACopyOf("10.1.0.2"), Map.of(COPY, switched("copy", SiteRole.WRITABLE))))
+                .anyMatch(line -> line.contains("a new cluster at this site needs pg_upstream"));
+    }
 
-@Test
-void noInventoryMakesASecondWritableSite() {
-assertThat(contradictions(withACopyOf("", "pg_site_peer: orders"), Map.of(COPY, registered("copy")))).anyMatch(line -> line.contains("not by removing pg_upstream"));
-assertThat(contradictions(withACopyOf("10.1.0.2"), Map.of(COPY, switched("copy", SiteRole.WRITABLE)))).anyMatch(line -> line.contains("a new cluster at this site needs pg_upstream"));
-}
+    @Test
+    void aDemotedSiteKeepsItsUpstreamAndItsPeer() {
+        var orders = switched("orders", SiteRole.STANDBY);
+        var current = Map.of(orders.name(), orders);
+        var alone = cluster(accepted(ordersWith()).withDefaults(current), "orders")
+                .spec()
+                .settings();
+        assertThat(alone.inside().upstream()).contains(new UpstreamSpec(new NodeAddress("10.2.0.1"), 5432));
+        assertThat(SitePair.of(alone).map(SitePair::peer)).contains(COPY);
 
-@Test
-void aDemotedSiteKeepsItsUpstreamAndItsPeer() {
-var orders = switched("orders", SiteRole.STANDBY);
-var current = Map.of(orders.name(), orders);
-var alone = cluster(accepted(ordersWith()).withDefaults(current), "orders").spec().settings();
-assertThat(alone.inside().upstream()).contains(new UpstreamSpec(new NodeAddress("10.2.0.1"), 5432));
-assertThat(SitePair.of(alone).map(SitePair::peer)).contains(COPY);
-
-var withAnother = accepted(withACopyOf("10.1.0.2").replace("copy", "third")).withDefaults(current);
-assertThat(SitePairs.contradiction(cluster(withAnother, "orders").spec(), current)).contains("its other site is copy, not third; name it in pg_site_peer");
-}
+        var withAnother =
+                accepted(withACopyOf("10.1.0.2").replace("copy", "third")).withDefaults(current);
+        assertThat(SitePairs.contradiction(cluster(withAnother, "orders").spec(), current))
+                .contains("its other site is copy, not third; name it in pg_site_peer");
+    }
 }

@@ -1,10 +1,10 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.backup.SystemArchive;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
@@ -64,8 +64,10 @@ final class ArchiveWatch {
             ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
         seen = Optional.empty();
         // The successor at the other site archives to another stanza.
-var isDemoted = SitePair.isIn(settings.cluster()) && settings.cluster().inside().upstream().isPresent();
-var local = repositories.stream().filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
+        var isDemoted = SitePair.isIn(settings.cluster())
+                && settings.cluster().inside().upstream().isPresent();
+        var local = repositories.stream()
+                .filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
                 .toList();
         if (!local.isEmpty()) {
             archiveOwed(settings, local);

@@ -1,10 +1,10 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.runtime.Ticker;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,9 +68,12 @@ final class LeaderHistory implements AutoCloseable {
             try (var statement = connection.createStatement();
                     var row = statement.executeQuery("SELECT timeline_id FROM pg_catalog.pg_control_checkpoint()")) {
                 row.next();
-                // Before 16, pg_rewind goes by the last restartpoint of a standby. In a pair, SiteProbe brings that about.
-var isEnough = connection.getMetaData().getDatabaseMajorVersion() >= 16 || !SitePair.isIn(settings.get().cluster());
-return (past.receives() && isEnough) || row.getInt(1) == past.history().current().value();
+                // Before 16, pg_rewind goes by the last restartpoint of a standby. In a pair, SiteProbe brings that
+                // about.
+                var isEnough = connection.getMetaData().getDatabaseMajorVersion() >= 16
+                        || !SitePair.isIn(settings.get().cluster());
+                return (past.receives() && isEnough)
+                        || row.getInt(1) == past.history().current().value();
             }
         });
     }

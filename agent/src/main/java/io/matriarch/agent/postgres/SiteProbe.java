@@ -1,20 +1,19 @@
 package io.matriarch.agent.postgres;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import io.matriarch.protocol.internal.site.SiteRecord;
-import io.matriarch.protocol.internal.site.SiteRole;
-import java.net.Socket;
-import java.util.stream.Stream;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.protocol.internal.site.SitePair;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,7 @@ public final class SiteProbe implements AutoCloseable {
     private static final Duration HURRIED = Duration.ofMillis(50);
     private static final Duration LONGEST_HURRY = Duration.ofMinutes(1);
     private static final Duration SLOT_ROUND = Duration.ofSeconds(5);
-private static final Duration RESTARTPOINT = Duration.ofMinutes(10);
+    private static final Duration RESTARTPOINT = Duration.ofMinutes(10);
 
     /** Each refused login is a line in that server's log. */
     private static final Duration WHILE_REFUSED = Duration.ofSeconds(10);
@@ -135,11 +135,12 @@ private static final Duration RESTARTPOINT = Duration.ofMinutes(10);
             return SiteSlot.drop(connection);
         }
         var peers = hosts.stream().flatMap(host -> host.last.stream()).toList();
-SiteSlot.keep(connection, own, peers);
-if (SiteRecord.of(config.settings()).role() == SiteRole.STANDBY && peers.stream().anyMatch(own::lacksRestartpointOf)) {
-connection.setNetworkTimeout(Runnable::run, (int) RESTARTPOINT.toMillis());
-Sql.values(connection, "CHECKPOINT");
-}
+        SiteSlot.keep(connection, own, peers);
+        if (SiteRecord.of(config.settings()).role() == SiteRole.STANDBY
+                && peers.stream().anyMatch(own::lacksRestartpointOf)) {
+            connection.setNetworkTimeout(Runnable::run, (int) RESTARTPOINT.toMillis());
+            Sql.values(connection, "CHECKPOINT");
+        }
         return true;
     }
 
@@ -159,7 +160,7 @@ Sql.values(connection, "CHECKPOINT");
         private final Thread thread = Thread.ofVirtual().name("site probe").unstarted(this::run);
         private volatile Optional<SiteQuery> last = Optional.empty();
         private int refusals;
-private Optional<List<Integer>> closedPorts = Optional.empty();
+        private Optional<List<Integer>> closedPorts = Optional.empty();
 
         Host(Upstream server) {
             this.server = server;
@@ -170,7 +171,8 @@ private Optional<List<Integer>> closedPorts = Optional.empty();
                 var session = Deadline.in(SESSION, ticker);
                 while (true) {
                     if (session.hasPassed() && !hurries()) {
-                        sql.hangUp(); closedPorts = Optional.empty();
+                        sql.hangUp();
+                        closedPorts = Optional.empty();
                         session = Deadline.in(SESSION, ticker);
                     }
                     var _ = due.tryAcquire(ask(sql).toMillis(), TimeUnit.MILLISECONDS);
@@ -193,13 +195,18 @@ private Optional<List<Integer>> closedPorts = Optional.empty();
             if (!thread.isInterrupted()) {
                 listener.seen(
                         server.address(),
-                        found.map(peer -> peer.asPeer(server.address(), ServerSettings.of(config), ownLimits, closedPorts.orElse(List.of()))),
+                        found.map(peer -> peer.asPeer(
+                                server.address(), ServerSettings.of(config), ownLimits, closedPorts.orElse(List.of()))),
                         answer.problem());
             }
             if (!hurries() && !closedPorts.equals(Optional.of(List.<Integer>of()))) {
-closedPorts = found.flatMap(SiteQuery::advert).filter(advert -> advert.clients().isPresent()).flatMap(SiteAdvert::poolerPort).map(port -> Stream.of(port, port + 1).filter(this::isClosed).toList());
-}
-refusals = answer instanceof Sql.Answer.Rejected<SiteQuery> ? Math.min(refusals + 1, QUICK_REFUSALS) : 0;
+                closedPorts = found.flatMap(SiteQuery::advert)
+                        .filter(advert -> advert.clients().isPresent())
+                        .flatMap(SiteAdvert::poolerPort)
+                        .map(port ->
+                                Stream.of(port, port + 1).filter(this::isClosed).toList());
+            }
+            refusals = answer instanceof Sql.Answer.Rejected<SiteQuery> ? Math.min(refusals + 1, QUICK_REFUSALS) : 0;
             if (refusals == QUICK_REFUSALS) {
                 return WHILE_REFUSED;
             }
@@ -207,13 +214,15 @@ refusals = answer instanceof Sql.Answer.Rejected<SiteQuery> ? Math.min(refusals 
         }
 
         private boolean isClosed(int port) {
-try (var socket = new Socket()) {
-socket.connect(new InetSocketAddress(server.address().value(), port), (int) USUAL.toMillis());
-return false;
-} catch (IOException closed) { return true; }
-}
+            try (var socket = new Socket()) {
+                socket.connect(new InetSocketAddress(server.address().value(), port), (int) USUAL.toMillis());
+                return false;
+            } catch (IOException closed) {
+                return true;
+            }
+        }
 
-private boolean hurries() {
+        private boolean hurries() {
             return hurry.filter(until -> !until.hasPassed()).isPresent();
         }
     }

@@ -76,12 +76,17 @@ record SiteQuery(
     }
 
     /** Whether pg_control of this standby could show that primary's timeline by now. The slots and pg_rewind go by it. */
-boolean lacksRestartpointOf(SiteQuery other) {
-return !primary && other.primary && system.equals(other.system) && checkpointTimeline.compareTo(other.checkpointTimeline) < 0 && position.isAtLeast(other.redo);
-}
+    boolean lacksRestartpointOf(SiteQuery other) {
+        return !primary
+                && other.primary
+                && system.equals(other.system)
+                && checkpointTimeline.compareTo(other.checkpointTimeline) < 0
+                && position.isAtLeast(other.redo);
+    }
 
-/** @param ownLimits empty until the local server has answered */
-    PeerServer asPeer(NodeAddress address, ServerSettings own, Map<String, String> ownLimits, List<Integer> closedPorts) {
+    /** @param ownLimits empty until the local server has answered */
+    PeerServer asPeer(
+            NodeAddress address, ServerSettings own, Map<String, String> ownLimits, List<Integer> closedPorts) {
         var paired = advert.filter(theirs -> theirs.peer().equals(own.instance().cluster()));
         var mismatches = new ArrayList<String>();
         paired.filter(SiteAdvert::promotable).ifPresent(theirs -> {
@@ -99,7 +104,7 @@ return !primary && other.primary && system.equals(other.system) && checkpointTim
                         "the poolers of the two sites differ; declare the same pg_users, passwords and pg_databases at both, or pg_site_forward: false");
             }
             closedPorts.forEach(port -> mismatches.add("PgBouncer on %s:%d is unreachable".formatted(address, port)));
-if (theirs.delayed()) {
+            if (theirs.delayed()) {
                 mismatches.add("the other site is delayed (pg_delay)");
             }
         });

@@ -26,7 +26,7 @@ final class SiteSlot {
             "SELECT pg_size_bytes(coalesce(nullif(current_setting('max_slot_wal_keep_size'), '-1'), '4GB')) / 10 * 9";
 
     @SuppressWarnings("InlineFormatString") // beside the other statements
-private static final String ADVANCE = """
+    private static final String ADVANCE = """
             SELECT pg_replication_slot_advance(slot_name, '%2$s') FROM pg_replication_slots
             WHERE slot_name = '%1$s' AND NOT active AND restart_lsn < '%2$s'""";
 

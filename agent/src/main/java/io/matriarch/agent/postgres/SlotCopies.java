@@ -153,7 +153,10 @@ final class SlotCopies implements AutoCloseable {
 
     /** Warnings about the slots that PostgreSQL no longer synchronizes. It does so only from a primary. */
     private List<String> frozen(Standby here) {
-        var cascades = (settings.cluster().inside().upstream().isPresent() || Member.of(settings.instance(), settings.members()).flatMap(self -> self.patroni().replicatefrom()).isPresent())
+        var cascades = (settings.cluster().inside().upstream().isPresent()
+                        || Member.of(settings.instance(), settings.members())
+                                .flatMap(self -> self.patroni().replicatefrom())
+                                .isPresent())
                 && source.ask(ANSWER, Promoting::acceptsWrites).toOptional().equals(Optional.of(false));
         return here.slots().values().stream()
                 .filter(slot -> slot.synced() && !slot.invalid() && (cascades || !here.syncsItself()))

@@ -36,8 +36,8 @@ final class PoolerConsole {
     /** PAUSE answers when all transactions have ended, and holds without an answer too: one long transaction holds up nobody. */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(1);
 
-/** A pool opens one connection at a time. */
-private static final Duration POOL_GROWTH = Duration.ofSeconds(15);
+    /** A pool opens one connection at a time. */
+    private static final Duration POOL_GROWTH = Duration.ofSeconds(15);
 
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
@@ -213,11 +213,14 @@ private static final Duration POOL_GROWTH = Duration.ofSeconds(15);
         }
     }
 
-/** RELOAD counts a server login that it cuts short as failed, and the pool then turns clients away until the next has succeeded. */
-void awaitServerLogins() {
-waiting.until(waiting.deadline(POOL_GROWTH), BETWEEN_LOOKS.multipliedBy(50), () -> {
-try { return ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login"))); }
-catch (IOException reportedByTheReload) { return true; }
-});
-}
+    /** RELOAD counts a server login that it cuts short as failed, and the pool then turns clients away until the next has succeeded. */
+    void awaitServerLogins() {
+        waiting.until(waiting.deadline(POOL_GROWTH), BETWEEN_LOOKS.multipliedBy(50), () -> {
+            try {
+                return ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login")));
+            } catch (IOException reportedByTheReload) {
+                return true;
+            }
+        });
+    }
 }

@@ -1,11 +1,11 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.agent.postgres.Certificate;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.TlsConfig;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.Encryption;
@@ -91,9 +91,14 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
     /** A rule for encrypted connections would match nobody if TLS were not offered. */
     private Encryption towardsClients() {
         var hasRule = pooler.access().stream()
-                .flatMap(access -> access.rules().stream())
-                .flatMap(rule -> rule.lines().stream())
-                .anyMatch(line -> line.type().equals("hostssl")) || (SitePair.isIn(config.settings()) && config.settings().value(NamedSetting.UPSTREAM_SSLMODE).orElseThrow().isEncrypted());
+                        .flatMap(access -> access.rules().stream())
+                        .flatMap(rule -> rule.lines().stream())
+                        .anyMatch(line -> line.type().equals("hostssl"))
+                || (SitePair.isIn(config.settings())
+                        && config.settings()
+                                .value(NamedSetting.UPSTREAM_SSLMODE)
+                                .orElseThrow()
+                                .isEncrypted());
         var declared = pooler.encryption().orElse(issued().isPresent() ? Encryption.OFFERED : Encryption.DISABLED);
         return declared == Encryption.DISABLED && hasRule ? Encryption.OFFERED : declared;
     }

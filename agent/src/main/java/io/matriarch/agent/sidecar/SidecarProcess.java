@@ -272,8 +272,10 @@ final class SidecarProcess {
         note(RELOADING);
         try {
             var reload = new PoolerReload(sidecar, console.ask("SHOW DATABASES"));
-if (reload.onlyMovesToNextPort()) { console.awaitServerLogins(); }
-console.tell(reload.commands());
+            if (reload.onlyMovesToNextPort()) {
+                console.awaitServerLogins();
+            }
+            console.tell(reload.commands());
             StaleServerConnections.close(console, waiting);
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.

@@ -18,14 +18,17 @@ final class Pgbench {
 
     private final AdoptionLab lab;
     private final String name;
-private final int clients;
+    private final int clients;
     private final Child process;
 
     /** @param reconnects whether each transaction has a connection of its own */
-    Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects) { this(lab, name, host, port, reconnects, 1); }
+    Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects) {
+        this(lab, name, host, port, reconnects, 1);
+    }
 
-/** Several clients share the same rate. */
-Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects, int clients) { this.clients = clients;
+    /** Several clients share the same rate. */
+    Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects, int clients) {
+        this.clients = clients;
         this.lab = lab;
         this.name = name;
         var script = lab.files().root().resolve(name + ".sql");
@@ -38,7 +41,8 @@ Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects,
                 "env",
                 "PGPASSWORD=app-secret",
                 AdoptionLab.BIN + "/pgbench",
-                "-n", "--client=" + clients,
+                "-n",
+                "--client=" + clients,
                 "-T",
                 "900",
                 "-f",
@@ -58,9 +62,11 @@ Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects,
         process = lab.start(name, command);
     }
 
-    int clients() { return clients; }
+    int clients() {
+        return clients;
+    }
 
-String name() {
+    String name() {
         return name;
     }
 

@@ -63,10 +63,11 @@ final class SiteSwitchSystemIT {
             apply(rpo);
             for (var step = 0; step < KILLED_AT.size(); step += 2) {
                 // More than a pool has connections.
-var clients = step == 0 ? 70 : 1;
-var label = "%d-%d".formatted(rpo, step);
+                var clients = step == 0 ? 70 : 1;
+                var label = "%d-%d".formatted(rpo, step);
                 var writers = Stream.concat(
-                                east.writers("east-" + label, clients).stream(), west.writers("west-" + label, clients).stream())
+                                east.writers("east-" + label, clients).stream(),
+                                west.writers("west-" + label, clients).stream())
                         .toList();
                 switchOver(east, west, KILLED_AT.get(step));
                 if (step == 0) {
@@ -85,7 +86,7 @@ var label = "%d-%d".formatted(rpo, step);
                                 "select ssl from pg_stat_ssl join pg_stat_replication using (pid) where application_name like 'matriarch-site%'"))
                 .isEqualTo("t");
         // The cluster may be taking one of its own.
-lab.await("a backup", () -> lab.matriarch("backup", east.name()).exitCode() == 0);
+        lab.await("a backup", () -> lab.matriarch("backup", east.name()).exitCode() == 0);
         east.run("drill", east.name());
         east.run("replay", east.name(), "--verify");
         east.run("sla");

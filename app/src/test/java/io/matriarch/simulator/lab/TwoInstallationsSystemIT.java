@@ -135,8 +135,12 @@ final class TwoInstallationsSystemIT {
     }
 
     private void disconnectBeyondTheSlot() throws InterruptedException {
-        lab.await("the slot to follow the other site", () -> east.sql("select restart_lsn >= redo_lsn from pg_replication_slots, pg_control_checkpoint() where slot_name = 'matriarch_site'").equals("t"));
-var needed = "select count(*) from pg_ls_waldir() where name = '%s'"
+        lab.await(
+                "the slot to follow the other site",
+                () -> east.sql(
+                                "select restart_lsn >= redo_lsn from pg_replication_slots, pg_control_checkpoint() where slot_name = 'matriarch_site'")
+                        .equals("t"));
+        var needed = "select count(*) from pg_ls_waldir() where name = '%s'"
                 .formatted(east.sql("select pg_walfile_name(pg_current_wal_lsn())"));
         west.cutOff(net, east, true);
         lab.await(

@@ -23,6 +23,8 @@ public final class Coverage implements History.Listener {
     @Override
     public void on(long atNanos, Happening happening) {
         switch (happening) {
+            // Each site is counted by its own history.
+            case Happening.AtSite _, Happening.BetweenSites _ -> {}
             // Most of what happens: looked for first.
             case Happening.WriteAcknowledged _, Happening.Heard _ -> {}
             case Happening.FaultBegan began ->

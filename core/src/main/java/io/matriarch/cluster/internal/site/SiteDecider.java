@@ -56,21 +56,29 @@ public final class SiteDecider {
             case SiteRequest.Refuse(var token) -> foreign(token).orElseGet(() -> refuse(token));
             case SiteRequest.Rejoin() -> rejoin();
             case SiteRequest.Supersede(var system, var theirs) ->
-                atOnce(state.system().equals(Optional.of(system))
+                atOnce(
+                        state.system().equals(Optional.of(system))
                                         && theirs.supersedes(view.record().generation())
-                                ? superseded(theirs) : List.of());
+                                ? superseded(theirs)
+                                : List.of());
         };
     }
 
     private List<ClusterEvent> superseded(SiteRecord theirs) {
-return switch (view.record().role()) {
-case WRITABLE -> steps.fence(theirs);
-case DEMOTED -> state.siteSwitch().filter(running -> running.phase() != Phase.FOLLOWING).map(running -> steps.advance(running, Phase.FOLLOWING, view.peer() + " has been promoted")).stream().toList();
-case STANDBY, FENCED -> List.of();
-};
-}
+        return switch (view.record().role()) {
+            case WRITABLE -> steps.fence(theirs);
+            case DEMOTED ->
+                state
+                        .siteSwitch()
+                        .filter(running -> running.phase() != Phase.FOLLOWING)
+                        .map(running -> steps.advance(running, Phase.FOLLOWING, view.peer() + " has been promoted"))
+                        .stream()
+                        .toList();
+            case STANDBY, FENCED -> List.of();
+        };
+    }
 
-private Decision demote(boolean coordinated) {
+    private Decision demote(boolean coordinated) {
         var running = steps.begun(view.context().ids().next(), Phase.CHECKPOINT, coordinated);
         return through(
                 running,

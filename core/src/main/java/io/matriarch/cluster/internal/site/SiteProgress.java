@@ -271,9 +271,10 @@ public final class SiteProgress {
         var seen = context.seen();
         if (!state.isQuorum()
                 || state.change().isPresent()
-// The watch on etcd can be older than the report by which the promotion has ended.
-|| state.suspicion().isEmpty() || running.epoch().isBefore(state.leader().orElseThrow().epoch())
-|| seen.key() instanceof LeaderKey.Unknown
+                // The watch on etcd can be older than the report by which the promotion has ended.
+                || state.suspicion().isEmpty()
+                || running.epoch().isBefore(state.leader().orElseThrow().epoch())
+                || seen.key() instanceof LeaderKey.Unknown
                 || seen.key()
                         .standbys()
                         .filter(stored ->

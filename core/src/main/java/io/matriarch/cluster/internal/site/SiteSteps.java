@@ -34,8 +34,8 @@ record SiteSteps(SiteView view) {
     /** For the failovers that a lost site may have had unseen. A skipped number does no harm; one that is used twice costs a clone. */
     private static final int UNSEEN_TIMELINES = 10;
 
-/** The lost site may have issued a token and resumed by force, unseen. It must not outrank this one when it returns. */
-private static final int UNSEEN_GENERATIONS = 10;
+    /** The lost site may have issued a token and resumed by force, unseen. It must not outrank this one when it returns. */
+    private static final int UNSEEN_GENERATIONS = 10;
 
     SiteSwitch begun(OperationId operation, Phase phase, boolean coordinated) {
         return new SiteSwitch(
@@ -158,11 +158,12 @@ private static final int UNSEEN_GENERATIONS = 10;
         return List.of(
                 new SiteRoleChanged(
                         SiteRecord.of(
-                                UNSEEN_GENERATIONS + Math.max(
-                                        view.nextGeneration(),
-                                        running.token()
-                                                .map(SiteToken::generation)
-                                                .orElse(0L)),
+                                UNSEEN_GENERATIONS
+                                        + Math.max(
+                                                view.nextGeneration(),
+                                                running.token()
+                                                        .map(SiteToken::generation)
+                                                        .orElse(0L)),
                                 SiteRole.WRITABLE),
                         Optional.of(new Timeline(
                                 Math.max(highest, view.highestTimeline().value()) + UNSEEN_TIMELINES)),
