@@ -1,9 +1,11 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.site.PeerServer;
@@ -180,6 +182,26 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                                 .map(host -> "%s: %s".formatted(host.getKey(), host.getValue().problem))
                                 .toList(),
                         link.primary,
-                        link.writable));
+                        link.writable,
+                        isRebuilding(turn)));
+    }
+
+    private static boolean isRebuilding(Turn turn) {
+        var repair = turn.repair;
+        var fit = repair.fit().orElse(null);
+        var isStarting = !turn.server.isUp()
+                || turn.duty.isStarting()
+                || turn.server.seen().state() == PostgresReport.ServerState.STARTING;
+        return StandbyLeading.isTo(turn)
+                && !record(turn.pledge, turn.config).role().keepsWal()
+                && repair.failures() == 0
+                && repair.stall().restarts() == 0
+                && turn.probe.site().servers().anyMatch(PeerServer::primary)
+                && (fit instanceof Fit.Diverged
+                        || fit instanceof Fit.OtherFork
+                        || fit instanceof Fit.WalRemoved
+                        || (isStarting
+                                && (repair.stall().rewinds() > 0
+                                        || repair.stall().cloned())));
     }
 }

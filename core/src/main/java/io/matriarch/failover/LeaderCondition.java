@@ -8,6 +8,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.site.SiteReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -142,6 +143,12 @@ public sealed interface LeaderCondition {
             return new Well();
         }
         if (isBeingRestarted(state, leader, seen, timings, now) && !hasLostItsLease(report, seen, timings, now)) {
+            return new Working();
+        }
+        // Its members have the same WAL, so the next leader would have to do the same.
+        if (state.isStandby()
+                && report.heldEpoch().isPresent()
+                && report.site().filter(SiteReport::rebuilding).isPresent()) {
             return new Working();
         }
         var late = server.state() == ServerState.UNKNOWN && report.heldEpoch().isPresent();

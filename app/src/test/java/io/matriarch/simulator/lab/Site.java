@@ -27,16 +27,11 @@ record Site(AdoptionLab lab, String name, int firstHost) {
                         "netns",
                         "exec",
                         net.switchName(),
-                        "dpipe",
-                        "vde_plug",
-                        "tap://wan0",
-                        "=",
-                        "wirefilter",
-                        "-d",
-                        DELAY_EACH_WAY_MS,
-                        "=",
-                        "vde_plug",
-                        "tap://wan1"));
+                        // dpipe fails as the leader of a session.
+                        "sh",
+                        "-c",
+                        "dpipe vde_plug tap://wan0 = wirefilter -d %s = vde_plug tap://wan1; exit"
+                                .formatted(DELAY_EACH_WAY_MS)));
     }
 
     List<Integer> hosts() {

@@ -44,8 +44,8 @@ final class SiteSwitchSystemIT {
     @Test
     void tenRoundTripsWithTheOrchestratorKilledAtEachStep() throws Exception {
         lab.build("", List.of(1, 2, 3, 4, 5, 6));
-        apply(0);
         Site.moveAway(lab, net, "n4", "n5", "n6");
+        apply(0);
         assertThat(east.sql("create table writes (client text); grant all on writes to app"))
                 .isEmpty();
         assertThat(east.sql("select slot_name from pg_create_logical_replication_slot('changes', 'test_decoding')"))

@@ -187,7 +187,9 @@ final class TwoInstallationsSystemIT {
                 () -> !east.where("exists (select from writes where client = 'only in the east')")
                         .isEmpty());
         assertThat(apply(west, east, "pg_upstream: " + east.address())).contains("stays the writable site");
-        east.run("site", "rejoin", east.name());
+        assertThat(east.run("site", "rejoin", east.name()))
+                .contains("rewinding")
+                .doesNotContain("failover from");
         east.awaitFollowing(west);
 
         assertThat(startsAsPrimary()).isPositive().isEqualTo(starts);

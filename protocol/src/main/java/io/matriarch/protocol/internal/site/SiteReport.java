@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param problems one for each of the others
  * @param lastPrimary the last answer of a primary there
  * @param writable the newest record with which the other site was seen to be writable
+ * @param rebuilding whether this standby leader is being rewound or cloned from the other site, so far without a failure
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record SiteReport(
@@ -19,7 +20,8 @@ public record SiteReport(
         List<PeerServer> servers,
         List<String> problems,
         Optional<PeerServer> lastPrimary,
-        Optional<SiteRecord> writable) {
+        Optional<SiteRecord> writable,
+        boolean rebuilding) {
 
     public SiteReport {
         servers = List.copyOf(servers);
@@ -33,6 +35,7 @@ public record SiteReport(
                 servers.stream().map(PeerServer::withoutFigures).toList(),
                 problems,
                 lastPrimary.map(PeerServer::withoutFigures),
-                writable);
+                writable,
+                rebuilding);
     }
 }
