@@ -12,6 +12,7 @@ import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.time.Duration;
 import java.util.Optional;
@@ -105,6 +106,10 @@ final class Following {
      * already, under the name that counts until now.
      */
     private static void approach(Turn turn, Upstream next) {
+        if (isUncountedAt(turn, next) && turn.duty.side().isEmpty() && turn.mayTry()) {
+            turn.serve(new ServerWork.Follow(next));
+            return;
+        }
         var there = isStreamingFrom(turn, next)
                 || turn.server
                         .following()
@@ -158,6 +163,17 @@ final class Following {
                         .timeline()
                         .filter(wal.timeline()::equals)
                         .isPresent());
+    }
+
+    /** A member of a standby site streams from its leader under a name that acknowledges nothing. */
+    private static boolean isUncountedAt(Turn turn, Upstream next) {
+        return SitePair.isIn(turn.config.settings())
+                && isStreamingFrom(turn, next)
+                && turn.server
+                        .following()
+                        .filter(now -> now.instance().equals(next.instance())
+                                && now.epoch().isEmpty())
+                        .isPresent();
     }
 
     private static boolean wasStandby(Turn turn) {

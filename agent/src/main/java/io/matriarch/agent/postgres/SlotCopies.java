@@ -112,10 +112,16 @@ final class SlotCopies implements AutoCloseable {
             warnings.addAll(dropLeftovers(here, originals));
         }
         var feedback = holdsCatalog(all) && feedbackDue.hasPassed();
+        // A demoted site vacuums nothing.
+        var isDemoted = fromOtherSite
+                && !feedback
+                && !safeFrom.isEmpty()
+                && source.ask(ANSWER, Promoting::acceptsWrites).toOptional().equals(Optional.of(false));
         var fetched = new TreeMap<String, byte[]>();
         var ready = new ArrayList<String>();
         var unready = new TreeMap<String, String>();
-        originals.forEach((name, original) -> follow(original, here, feedback, fetched)
+        originals.forEach((name, original) -> follow(
+                        original, here, feedback || (isDemoted && safeFrom.containsKey(name)), fetched)
                 .ifPresentOrElse(why -> unready.put(name, why), () -> ready.add(name)));
         var othersStream = settings.members().stream()
                 .map(Member::instance)
