@@ -21,7 +21,11 @@ final class Patience {
      * @throws CliFailure when the server cannot be reached for half a minute, or at once when it says no
      */
     <T> T ask(Supplier<T> question) {
-        var giveUpAt = shell.deadline(LIMIT);
+        return askUntil(shell.deadline(LIMIT), question);
+    }
+
+    /** The same with the command's own deadline. */
+    <T> T askUntil(long giveUpAt, Supplier<T> question) {
         var warned = false;
         while (true) {
             try {

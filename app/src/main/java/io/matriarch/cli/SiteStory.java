@@ -96,7 +96,7 @@ final class SiteStory {
                                 .formatted(operation.orElseThrow(), Amounts.seconds(timeout)));
             }
             shell.rest(POLL);
-            poll();
+            poll(deadline);
         }
         failure().ifPresent(reason -> {
             throw CliFailure.failed(reason);
@@ -121,11 +121,11 @@ final class SiteStory {
     }
 
     /** Merges by time, and keeps the order of each journal. */
-    private void poll() {
+    private void poll(long deadline) {
         var pages = new LinkedHashMap<Part, ArrayDeque<JsonNode>>();
         for (var part : parts) {
-            var page =
-                    new Patience(shell).ask(() -> server.get(Paths.events(part.cluster, part.next), EventsBody.class));
+            var page = new Patience(shell)
+                    .askUntil(deadline, () -> server.get(Paths.events(part.cluster, part.next), EventsBody.class));
             part.next = page.next();
             pages.put(part, new ArrayDeque<>(page.events()));
         }

@@ -200,6 +200,9 @@ final class TwoInstallationsSystemIT {
                         && Files.isRegularFile(file)
                         && AdoptionLab.read(file).contains("only in the east"));
         east.run("site", "status");
+        lab.await(
+                "a backup of the promoted site",
+                () -> west.lab().log().matches("(?s).*without a token.*backup of pg-west-. completed.*"));
     }
 
     private long startsAsPrimary() {
