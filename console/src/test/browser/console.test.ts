@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { type Browser, chromium, type Page } from "playwright-core";
-import type { Cluster, EventLine } from "../../main/web/api/types";
+import type { Cluster, EventLine, Replayed } from "../../main/web/api/types";
 import { type Demo, startDemo } from "./demo";
 
 const MARKUP = `<img src=x onerror="document.title='injected'"><b>bold</b>`;
@@ -224,6 +224,19 @@ const steps: Record<string, () => Promise<void>> = {
     await page
       .getByText(/Last passed drill: 2026-01-02 03:04:05 UTC, 30.* ago.*20260102-010000F.*restored in 42/)
       .waitFor();
+    await page.unrouteAll();
+  },
+
+  async "one of two sites shows the direction, the lag and what stands against a switch"() {
+    const replayed = await demo.api<Replayed>(`${CLUSTER}/state`);
+    replayed.state.settings.named = { pg_site_peer: "pg-west", pg_site_hosts: "10.20.0.11" };
+    const site = { cluster: "pg-demo", peer: "pg-west", role: "writable", generation: 2, streaming: true };
+    const checks = { lagBytes: 512, lagSeconds: 1.5, switchAccepted: false, refusals: [MARKUP], problems: [] };
+    await page.route(`**/${CLUSTER}/state*`, (route) => route.fulfill({ json: replayed }));
+    await page.route(`**/${CLUSTER}/site`, (route) => route.fulfill({ json: { ...site, ...checks } }));
+    await page.reload();
+    await page.getByText(/pg-demo → pg-west.*streaming.*512 B.*1\.5.*refused.*<b>bold/).waitFor();
+    await inspect("two-sites");
     await page.unrouteAll();
   },
 

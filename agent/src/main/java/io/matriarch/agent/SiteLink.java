@@ -12,6 +12,7 @@ import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteReport;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.util.Comparator;
 import java.util.Optional;
@@ -129,11 +130,18 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                 .allMatch(host -> attempts(host) == ATTEMPTS);
     }
 
-    /** An assignment can arrive before the configuration of the same record, and agents that decide send no configuration. */
+    /**
+     * An assignment can arrive before the configuration of the same record. Agents that decide send no configuration, and go by etcd, which
+     * may not know yet that the site has become the standby.
+     */
     static SiteRecord record(Pledge pledge, AgentConfig config) {
+        var configured = SiteRecord.of(config.settings());
         return pledge.assignment()
                 .flatMap(goal -> goal instanceof Assignment.Lead lead ? lead.site() : Optional.empty())
-                .orElseGet(() -> SiteRecord.of(config.settings()));
+                .filter(assigned -> !(assigned.role() == SiteRole.DEMOTED
+                        && configured.role() == SiteRole.STANDBY
+                        && configured.generation() >= assigned.generation()))
+                .orElse(configured);
     }
 
     static boolean isSuperseded(Turn turn) {
@@ -194,6 +202,7 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                 || turn.server.seen().state() == PostgresReport.ServerState.STARTING;
         return StandbyLeading.isTo(turn)
                 && !record(turn.pledge, turn.config).role().keepsWal()
+                && turn.hasCome(turn.watch.saveNotBefore())
                 && repair.failures() == 0
                 && repair.stall().restarts() == 0
                 && turn.probe.site().servers().anyMatch(PeerServer::primary)

@@ -44,6 +44,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.disk.DiskReport;
+import io.matriarch.protocol.internal.site.SiteReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -130,9 +131,12 @@ public final class Scene {
 
     /** The same, and all of it is a standby of that server. */
     public static Scene aStandbyClusterOf(UpstreamSpec upstream) {
+        return aStandbyClusterOf(upstream, declaration().settings());
+    }
+
+    public static Scene aStandbyClusterOf(UpstreamSpec upstream, ClusterSettings settings) {
         var scene = new Scene();
         var history = historyOfAWellCluster();
-        var settings = declaration().settings();
         var declared = settings.withInterior(settings.inside().from(upstream));
         scene.happenedQuietly(new ClusterRegistered(CLUSTER, declared, scene.now));
         history.stream().skip(1).forEach(scene::happenedQuietly);
@@ -463,6 +467,14 @@ public final class Scene {
 
     /** What it said last, and this of its storage. */
     public Scene withStorage(int seq, StorageReport storage) {
+        return with(seq, Optional.of(storage), lastReport(seq).site());
+    }
+
+    public Scene withSite(int seq, SiteReport site) {
+        return with(seq, lastReport(seq).storage(), Optional.of(site));
+    }
+
+    private Scene with(int seq, Optional<StorageReport> storage, Optional<SiteReport> site) {
         var last = lastReport(seq);
         var report = new AgentReport(
                 last.sequence(),
@@ -482,8 +494,8 @@ public final class Scene {
                 last.probe(),
                 last.awaitsFirstWrite(),
                 Optional.empty(),
-                Optional.of(storage),
-                last.site());
+                storage,
+                site);
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

@@ -146,6 +146,14 @@ final class SitePairs {
                         "%s stays the %s site; only `matriarch site` changes the direction"
                                 .formatted(name, SiteRecord.of(settings).role().word())));
             }
+            if (SitePair.of(settings).filter(pair -> pair.peer().equals(name)).isPresent()
+                    && settings.around().backups().isPresent()) {
+                notices.add(new InventoryNotice(
+                        InventoryNotice.Kind.ADJUSTED,
+                        name + ".pg_site_peer",
+                        0,
+                        "both sites have the stanza %s, so they must not share a backup repository".formatted(name)));
+            }
             SitePair.of(settings)
                     .filter(pair -> pair.forwards()
                             && settings.inside().upstream().isPresent()

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.site.SitePair;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -78,11 +79,32 @@ final class GivingWay {
                         waiting.deadline(LAST_CALL),
                         BETWEEN_LOOKS,
                         () -> end(kept).isEmpty()))
+                .filter(_ -> !successor.equals(SitePair.LINK)
+                        || sql.ask(SHIPPING, GivingWay::logRunningTransactions)
+                                .toOptional()
+                                .orElse(false))
                 .flatMap(_ -> shippedTo(successor));
         if (end.isEmpty()) {
             postmaster.signal(Signal.CONT);
         }
         return end;
+    }
+
+    /**
+     * A demoted site restarts without an upstream, and opens only at a record of running transactions whose subtransactions have not
+     * overflowed. With prepared transactions, only a shutdown checkpoint ensures that.
+     */
+    private static boolean logRunningTransactions(Connection connection) throws SQLException {
+        if (!Sql.values(connection, "SELECT gid FROM pg_catalog.pg_prepared_xacts LIMIT 1")
+                .isEmpty()) {
+            return false;
+        }
+        Sql.values(
+                connection,
+                connection.getMetaData().getDatabaseMajorVersion() >= 16
+                        ? "SELECT pg_catalog.pg_log_standby_snapshot()"
+                        : "CHECKPOINT");
+        return true;
     }
 
     private Optional<Lsn> shippedTo(InstanceId successor) {

@@ -56,6 +56,15 @@ final class TwoInstallationsSystemIT {
     }
 
     private void refuseAToken() throws InterruptedException {
+        Thread.startVirtualThread(() -> east.sql("""
+                do $$ begin
+                  for i in 1..100 loop begin insert into writes values ('subtransaction'); exception when others then raise; end; end loop;
+                  perform pg_sleep(120);
+                end $$"""));
+        lab.await(
+                "overflowed subtransactions",
+                () -> !east.where("exists (select from pg_stat_activity where wait_event = 'PgSleep')")
+                        .isEmpty());
         var token = demote(east);
         assertThat(lab.matriarch("abort", east.name()).exitCode()).isNotZero();
         assertThat(east.primaries()).isEmpty();
@@ -66,6 +75,7 @@ final class TwoInstallationsSystemIT {
                 .contains("was used or refused");
         lab.await("writes at the issuer", () -> !east.primaries().isEmpty());
         west.awaitFollowing(east);
+        assertThat(east.primaries()).containsExactly(1);
     }
 
     private String demote(Site site) throws InterruptedException {

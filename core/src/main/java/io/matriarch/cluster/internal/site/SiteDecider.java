@@ -2,6 +2,7 @@ package io.matriarch.cluster.internal.site;
 
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -114,6 +115,7 @@ public final class SiteDecider {
             case NEVER -> false;
             case IF_UNREACHABLE ->
                 view.peerServers().findAny().isEmpty()
+                        && (view.pair().isEmpty() || !view.follows())
                         && view.record().role() == SiteRole.STANDBY
                         && state.siteSwitch().isEmpty();
             case WITHOUT_PRIMARY -> true;
@@ -125,6 +127,15 @@ public final class SiteDecider {
         }
         if (!view.isSteady()) {
             return notReady("its leader %s is unhealthy, or etcd is unreachable".formatted(view.leader()));
+        }
+        if (view.pair().isPresent()
+                && view.report(view.leader())
+                        .flatMap(AgentReport::site)
+                        .filter(site ->
+                                !site.servers().isEmpty() || !site.problems().isEmpty())
+                        .isEmpty()) {
+            return notReady("the agent of %s has not reported whether %s %s"
+                    .formatted(view.leader(), view.peer(), STILL_WRITABLE));
         }
         var running = state.siteSwitch()
                 .orElseGet(() -> steps.begun(view.context().ids().next(), Phase.PROMOTING, false));

@@ -44,9 +44,9 @@ record SiteLag(SiteView view) {
                         .isPresent());
     }
 
-    /** WAL that is known to exist, and that the standby leader has not received. */
+    /** WAL that is known to exist, and that the member to be promoted has not received. */
     long missingBytes() {
-        var own = view.server(view.leader());
+        var own = view.server(view.furthest());
         var end = Stream.of(
                         Stream.concat(view.lastPrimaries(), view.peerServers()).map(PeerServer::position),
                         own.flatMap(PostgresReport::replay).flatMap(PostgresReport.Replay::upstreamEnd).stream(),
@@ -64,7 +64,7 @@ record SiteLag(SiteView view) {
         return "all that %s has committed after %s%s: at least %d bytes of WAL, and there is no upper bound"
                 .formatted(
                         view.peer(),
-                        view.server(view.leader())
+                        view.server(view.furthest())
                                 .flatMap(PostgresReport::position)
                                 .map(Lsn::toString)
                                 .orElse("the end of this site's WAL"),

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The next step of a site, by what its agents report.
@@ -249,21 +248,12 @@ public final class SiteProgress {
                     ? steps.promote(running, token)
                     : List.of();
         }
-        return promotable()
+        return view.promotable()
                 .filter(id -> hasWaited && view.hasReplayed(id, token))
                 .limit(1)
                 .<ClusterEvent>map(id -> steps.leaderChange(
                         id, "it has the WAL up to the token, and the standby leader has not", Optional.empty()))
                 .toList();
-    }
-
-    private Stream<InstanceId> promotable() {
-        return state.instances().values().stream()
-                .filter(member -> member.spec().mayLead() && member.task().isEmpty())
-                .map(InstanceState::id)
-                .filter(id ->
-                        view.report(id).filter(report -> !report.couldNotLead()).isPresent()
-                                && context.seen().node(id).isRunningStandby());
     }
 
     /** In quorum mode a failover needs the synchronous set in etcd. A candidate that never got the key has written neither that nor a commit. */
@@ -282,7 +272,7 @@ public final class SiteProgress {
                         .isPresent()) {
             return Optional.empty();
         }
-        var ready = promotable()
+        var ready = view.promotable()
                 .filter(id -> running.token()
                         .map(token -> view.hasReceived(id, token))
                         .orElse(true))

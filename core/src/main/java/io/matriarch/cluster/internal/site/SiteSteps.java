@@ -35,7 +35,7 @@ record SiteSteps(SiteView view) {
     private static final int UNSEEN_TIMELINES = 10;
 
     /** The lost site may have issued a token and resumed by force, unseen. It must not outrank this one when it returns. */
-    private static final int UNSEEN_GENERATIONS = 10;
+    private static final long UNSEEN_GENERATIONS = 10;
 
     SiteSwitch begun(OperationId operation, Phase phase, boolean coordinated) {
         return new SiteSwitch(
@@ -150,6 +150,9 @@ record SiteSteps(SiteView view) {
     }
 
     List<ClusterEvent> promoteByForce(SiteSwitch running) {
+        // A demoted site may be forced too, unseen. The standby site then has the other timeline, and prevails.
+        var skips = view.record().role() == SiteRole.STANDBY ? 3 : 1;
+        var primary = view.furthest();
         var status = new SiteLag(view);
         var highest = running.token()
                 .map(SiteToken::highestTimeline)
@@ -158,7 +161,7 @@ record SiteSteps(SiteView view) {
         return List.of(
                 new SiteRoleChanged(
                         SiteRecord.of(
-                                UNSEEN_GENERATIONS
+                                skips * UNSEEN_GENERATIONS
                                         + Math.max(
                                                 view.nextGeneration(),
                                                 running.token()
@@ -166,17 +169,17 @@ record SiteSteps(SiteView view) {
                                                         .orElse(0L)),
                                 SiteRole.WRITABLE),
                         Optional.of(new Timeline(
-                                Math.max(highest, view.highestTimeline().value()) + UNSEEN_TIMELINES)),
+                                Math.max(highest, view.highestTimeline().value()) + skips * UNSEEN_TIMELINES)),
                         "an operator forced it, which loses " + status.possibleLoss(),
                         view.now()),
                 advance(
                         running.with(Optional.empty()),
                         Phase.PROMOTING,
-                        "promoting %s without a token".formatted(view.leader())),
+                        "promoting %s without a token".formatted(primary)),
                 leaderChange(
-                                view.leader(),
+                                primary,
                                 "an operator forced this site to become writable",
-                                synchronous(view.leader(), view.context().members(view::streams)))
+                                synchronous(primary, view.context().members(view::streams)))
                         .losing(new PossibleLoss(status.missingBytes(), Optional.empty())));
     }
 

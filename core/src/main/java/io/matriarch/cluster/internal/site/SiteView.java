@@ -186,4 +186,30 @@ record SiteView(DecisionContext context) {
                 .filter(reached -> reached.isAtLeast(token.end()))
                 .isPresent();
     }
+
+    Stream<InstanceId> promotable() {
+        return state().instances().values().stream()
+                .filter(member -> member.spec().mayLead() && member.task().isEmpty())
+                .map(InstanceState::id)
+                .filter(id ->
+                        report(id).filter(report -> !report.couldNotLead()).isPresent()
+                                && context.seen().node(id).isRunningStandby());
+    }
+
+    /** The leader, unless a former one has come back with more WAL of the same timeline. */
+    InstanceId furthest() {
+        var timeline = server(leader()).flatMap(PostgresReport::timeline);
+        var byPosition = Comparator.comparing(
+                (InstanceId id) -> server(id).flatMap(PostgresReport::position).orElse(Lsn.ZERO));
+        return promotable()
+                .filter(id -> !streams(id)
+                        && server(id)
+                                .filter(other -> other.timeline().equals(timeline)
+                                        && other.system().equals(state().system()))
+                                .isPresent()
+                        && context.seen().node(id).storage().damage().isEmpty()
+                        && byPosition.compare(id, leader()) > 0)
+                .max(byPosition)
+                .orElseGet(this::leader);
+    }
 }
