@@ -89,7 +89,7 @@ final class SiteSwitchSystemIT {
         lab.await("a backup", () -> lab.matriarch("backup", east.name()).exitCode() == 0);
         east.run("drill", east.name());
         east.run("replay", east.name(), "--verify");
-        east.run("sla");
+        east.run("sla", east.name());
     }
 
     private void switchOver(Site from, Site to, String killedAt) throws Exception {
