@@ -11,7 +11,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.matriarch.protocol.agent.EtcdAccess;
+import io.matriarch.runtime.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +40,8 @@ final class EtcdLogin {
     private final EtcdAccess.Login user;
     private @Nullable CompletableFuture<String> token;
 
-    /** Completes when etcd may be asked again after it has refused the password. */
-    private volatile CompletableFuture<Boolean> backoff = CompletableFuture.completedFuture(true);
+    /** Begins when etcd refuses the password. */
+    private volatile Optional<Budget> backoff = Optional.empty();
 
     EtcdLogin(Channel channel, EtcdAccess.Login user) {
         this.channel = channel;
@@ -48,12 +50,12 @@ final class EtcdLogin {
 
     /** The connection for requests that say who asks. */
     private Channel admitted(Budget budget) {
-        return with(await(token(), budget));
+        return with(await(token(budget.ticker()), budget));
     }
 
     /** Requests that were refused with the same token share one new login. */
     <T> T ask(Budget budget, EtcdChannels.Call<T> call) {
-        var login = token();
+        var login = token(budget.ticker());
         var used = await(login, budget);
         try {
             return call.on(with(used), budget.remaining());
@@ -92,7 +94,8 @@ final class EtcdLogin {
 
     /** Or waits for its next attempt. */
     synchronized boolean isUnderWay() {
-        return token != null && (!token.isDone() || !backoff.isDone());
+        return token != null
+                && (!token.isDone() || !backoff.map(Budget::isSpent).orElse(true));
     }
 
     /**
@@ -113,16 +116,18 @@ final class EtcdLogin {
         };
     }
 
-    private synchronized CompletableFuture<String> token() {
+    private synchronized CompletableFuture<String> token(Ticker ticker) {
         var known = token;
-        if (known == null || (known.isCompletedExceptionally() && backoff.isDone())) {
-            known = logIn();
+        if (known == null
+                || (known.isCompletedExceptionally()
+                        && backoff.map(Budget::isSpent).orElse(true))) {
+            known = logIn(ticker);
             token = known;
         }
         return known;
     }
 
-    private CompletableFuture<String> logIn() {
+    private CompletableFuture<String> logIn(Ticker ticker) {
         var answer = new CompletableFuture<String>();
         AuthGrpc.newStub(channel)
                 .withDeadlineAfter(LIMIT.toNanos(), TimeUnit.NANOSECONDS)
@@ -141,8 +146,7 @@ final class EtcdLogin {
                             public void onError(Throwable failure) {
                                 var code = Status.fromThrowable(failure).getCode();
                                 if (code == Status.Code.INVALID_ARGUMENT) {
-                                    backoff = new CompletableFuture<Boolean>()
-                                            .completeOnTimeout(true, BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
+                                    backoff = Optional.of(Budget.of(ticker, BACKOFF));
                                 }
                                 if (code == Status.Code.FAILED_PRECONDITION) {
                                     answer.complete(NOBODY_ASKS);

@@ -210,7 +210,7 @@ final class TwoInstallationsSystemIT {
                         && Files.isRegularFile(file)
                         && AdoptionLab.read(file).contains("only in the east"));
         east.run("site", "status");
-assertThat(east.run("sla", east.name())).contains("site switch");
+        assertThat(east.run("sla", east.name())).contains("site switch");
         lab.await(
                 "a backup of the promoted site",
                 () -> west.lab().log().matches("(?s).*without a token.*backup of pg-west-. completed.*"));
