@@ -53,8 +53,8 @@ case ${1:-} in
             add "$host"
             ip -n "$switch" link set "v-n$host" master br1
         done
-        # dpipe fails as the leader of a session.
-        setsid -f ip netns exec "$switch" sh -c 'dpipe vde_plug tap://wan0 = wirefilter -d 10 = vde_plug tap://wan1; exit' </dev/null >/dev/null 2>&1
+        # dpipe fails as the leader of a session. With a longer queue, the pipes of both directions can fill and block each other.
+        setsid -f ip netns exec "$switch" sh -c 'dpipe vde_plug tap://wan0 = wirefilter -d 10 -c 500K = vde_plug tap://wan1; exit' </dev/null >/dev/null 2>&1
         ;;
     down)
         "$lab/disk.sh" thaw # a process that waits for a frozen file system cannot be killed

@@ -27,10 +27,10 @@ record Site(AdoptionLab lab, String name, int firstHost) {
                         "netns",
                         "exec",
                         net.switchName(),
-                        // dpipe fails as the leader of a session.
+                        // dpipe fails as the leader of a session, and its pipes can deadlock with a longer queue.
                         "sh",
                         "-c",
-                        "dpipe vde_plug tap://wan0 = wirefilter -d %s = vde_plug tap://wan1; exit"
+                        "dpipe vde_plug tap://wan0 = wirefilter -d %s -c 500K = vde_plug tap://wan1; exit"
                                 .formatted(DELAY_EACH_WAY_MS)));
     }
 
