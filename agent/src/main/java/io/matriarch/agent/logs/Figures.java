@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+import io.matriarch.agent.internal.MetricsText;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -41,17 +42,14 @@ final class Figures {
      * @param sizes of the logs there are, in bytes
      */
     synchronized String exposition(SortedMap<String, Long> sizes) {
-        var text = new StringBuilder();
+        var text = new MetricsText();
         if (!sizes.isEmpty()) {
-            text.append(
-                    "# HELP promtail_file_bytes_total Size of the log file in bytes.\n# TYPE promtail_file_bytes_total gauge\n");
-            sizes.forEach(
-                    (log, bytes) -> text.append("promtail_file_bytes_total{path=\"%s\"} %d\n".formatted(log, bytes)));
+            text.family("promtail_file_bytes_total", "gauge", "Size of the log file in bytes.");
+            sizes.forEach((log, bytes) -> text.sample("path", log, bytes));
         }
         figures.forEach((name, figure) -> {
-            text.append("# HELP %s %s.\n# TYPE %s counter\n".formatted(name, figure.help, name));
-            figure.bySource.forEach(
-                    (source, count) -> text.append("%s{src=\"%s\"} %d\n".formatted(name, source, count)));
+            text.family(name, "counter", figure.help + ".");
+            figure.bySource.forEach((source, count) -> text.sample("src", source, count));
         });
         return text.toString();
     }

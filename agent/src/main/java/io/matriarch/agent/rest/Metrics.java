@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.agent.internal.MetricsText;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.tls.ServedCertificate;
@@ -9,19 +10,22 @@ import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.spec.PatroniTags;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Patroni's metrics in Prometheus' text format. */
 final class Metrics {
 
-    private final StringBuilder text = new StringBuilder();
-    private final String labels;
+    private final MetricsText text = new MetricsText();
+    private final Map<String, String> labels = new LinkedHashMap<>();
 
     private Metrics(Snapshot seen) {
         var instance = seen.report().instance();
-        labels = "{scope=\"%s\",name=\"%s\"}".formatted(instance.cluster(), seen.name());
+        labels.put("scope", instance.cluster().value());
+        labels.put("name", seen.name());
     }
 
     static String of(Snapshot seen, Inquiry inquiry, boolean leader, boolean standbyLeader) {
@@ -117,18 +121,18 @@ final class Metrics {
 
     private void disk(
             String name, String help, DiskReport space, boolean withCause, Function<DiskReport.Volume, Object> value) {
-        text.append("# HELP matriarch_disk_%1$s %2$s\n# TYPE matriarch_disk_%1$s gauge\n".formatted(name, help));
+        text.family("matriarch_disk_" + name, "gauge", help);
         for (var volume : space.volumes()) {
-            var cause = volume.cause()
-                    .filter(_ -> withCause)
-                    .map(",cause=\"%s\""::formatted)
-                    .orElse("");
-            text.append("matriarch_disk_%s%s %s\n"
-                    .formatted(
-                            name,
-                            labels.replace("}", ",disk=\"%s\"%s}".formatted(volume.name(), cause)),
-                            value.apply(volume)));
+            var ofDisk = labelsWith("disk", volume.name());
+            volume.cause().filter(_ -> withCause).ifPresent(cause -> ofDisk.put("cause", cause));
+            text.sample(ofDisk, value.apply(volume));
         }
+    }
+
+    private Map<String, String> labelsWith(String name, String value) {
+        var all = new LinkedHashMap<>(labels);
+        all.put(name, value);
+        return all;
     }
 
     private void membership(Snapshot seen, Inquiry inquiry) {
@@ -165,14 +169,9 @@ final class Metrics {
             return;
         }
         var name = "matriarch_instance_certificate_%s_seconds".formatted(bound);
-        text.append(
-                "# HELP %s Epoch seconds at which the certificate that a port serves %s.\n".formatted(name, meaning));
-        text.append("# TYPE %s gauge\n".formatted(name));
-        served.forEach(one -> text.append("%s%s %s\n"
-                .formatted(
-                        name,
-                        labels.replace("}", ",service=\"" + one.service() + "\"}"),
-                        time.apply(one).getEpochSecond())));
+        text.family(name, "gauge", "Epoch seconds at which the certificate that a port serves %s.".formatted(meaning));
+        served.forEach(one -> text.sample(
+                labelsWith("service", one.service()), time.apply(one).getEpochSecond()));
     }
 
     private static long seconds(Optional<Instant> moment) {
@@ -205,13 +204,7 @@ final class Metrics {
     }
 
     private void metric(String name, String type, String help, long value) {
-        text.append("# HELP patroni_").append(name).append(' ').append(help).append('\n');
-        text.append("# TYPE patroni_").append(name).append(' ').append(type).append('\n');
-        text.append("patroni_")
-                .append(name)
-                .append(labels)
-                .append(' ')
-                .append(value)
-                .append('\n');
+        text.family("patroni_" + name, type, help);
+        text.sample(labels, value);
     }
 }

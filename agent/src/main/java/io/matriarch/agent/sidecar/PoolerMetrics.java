@@ -1,5 +1,6 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.internal.MetricsText;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,22 +81,16 @@ final class PoolerMetrics {
      * @param answers all rows by the name of the pooler; none from one that does not answer
      */
     static String of(SortedMap<String, List<SortedMap<String, String>>> answers) {
-        var text = new StringBuilder();
-        head(text, "up", "gauge", "1 if PgBouncer responds, 0 otherwise");
-        answers.forEach((pooler, rows) ->
-                text.append("pgbouncer_up{pooler=\"%s\"} %d\n".formatted(pooler, rows.isEmpty() ? 0 : 1)));
+        var text = new MetricsText();
+        text.family("pgbouncer_up", "gauge", "1 if PgBouncer responds, 0 otherwise.");
+        answers.forEach((pooler, rows) -> text.sample("pooler", pooler, rows.isEmpty() ? 0 : 1));
         for (var metric : ALL) {
-            head(text, metric.name(), metric.type(), metric.help());
+            text.family("pgbouncer_" + metric.name(), metric.type(), metric.help() + ".");
             answers.forEach((pooler, rows) -> rows.stream()
                     .filter(row -> row.containsKey(metric.column()))
-                    .forEach(row -> text.append("pgbouncer_%s{%s} %s\n"
-                            .formatted(metric.name(), labels(pooler, row), value(row, metric)))));
+                    .forEach(row -> text.sample(labels(pooler, row), value(row, metric))));
         }
         return text.toString();
-    }
-
-    private static void head(StringBuilder text, String name, String type, String help) {
-        text.append("# HELP pgbouncer_%1$s %2$s.\n# TYPE pgbouncer_%1$s %3$s\n".formatted(name, help, type));
     }
 
     private static String value(SortedMap<String, String> row, Metric metric) {
@@ -104,21 +99,13 @@ final class PoolerMetrics {
     }
 
     /** A pool belongs to a user of a database; a database says so itself, and calls the one behind it by that name too. */
-    private static String labels(String pooler, SortedMap<String, String> row) {
+    private static SortedMap<String, String> labels(String pooler, SortedMap<String, String> row) {
         var labels = new TreeMap<String, String>();
         labels.put("database", row.getOrDefault("name", row.getOrDefault("database", "")));
         labels.put("pooler", pooler);
         if (row.containsKey("user")) {
             labels.put("user", row.getOrDefault("user", ""));
         }
-        var text = new StringBuilder();
-        labels.forEach((name, value) -> text.append(text.isEmpty() ? "" : ",")
-                .append("%s=\"%s\""
-                        .formatted(
-                                name,
-                                value.replace("\\", "\\\\")
-                                        .replace("\"", "\\\"")
-                                        .replace("\n", "\\n"))));
-        return text.toString();
+        return labels;
     }
 }
