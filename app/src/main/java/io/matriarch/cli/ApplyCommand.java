@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  matriarch apply inventory.yml --dry-run",
+            "  matriarch apply inventory.yml --dry-run --output json --detailed-exit-code",
             "  matriarch apply inventory.yml --strict",
             "  matriarch apply inventory.yml --no-wait",
             "  matriarch apply inventory.yml --vault-password-file ~/.vault-password",
@@ -40,6 +41,14 @@ final class ApplyCommand extends ChangeCommand {
 
     @Option(names = "--dry-run", description = "Print the plan without changing anything.")
     private boolean dryRun;
+
+    @Option(
+            names = "--detailed-exit-code",
+            description = "With --dry-run: exit with 4 if the plan has changes, and with 0 if it has none.")
+    private boolean detailedExitCode;
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
 
     @Option(names = "--strict", description = "Reject an inventory that contains an unknown or misspelled key.")
     private boolean strict;
@@ -71,6 +80,9 @@ final class ApplyCommand extends ChangeCommand {
 
     @Override
     int run(ServerClient server) {
+        if (!dryRun && (detailedExitCode || output.isJson())) {
+            throw CliFailure.usage("--detailed-exit-code and --output json need --dry-run");
+        }
         var secrets = new CallerSecrets(file, vault, shell().environment());
         var text = secrets.inventoryText();
         var files = NamedFiles.of(file, text);
@@ -81,13 +93,23 @@ final class ApplyCommand extends ChangeCommand {
                         Optional.of(files),
                         Optional.of(strict).filter(on -> on))
                 .withSecrets(secrets.neededBy(text, files));
-        var plan = apply(server, request);
         if (dryRun) {
-            shell().say("dry run: nothing was changed");
-        } else if (!noWait && !plan.clusters().isEmpty()) {
+            return preview(server, request);
+        }
+        var plan = apply(server, request);
+        if (!noWait && !plan.clusters().isEmpty()) {
             await(server, request, plan);
         }
         return ExitCode.DONE;
+    }
+
+    private int preview(ServerClient server, ApplyRequest request) {
+        var plan = server.post(path(), request, ApplyBody.class);
+        output.show(shell(), plan, () -> {
+            PlanStory.lines(plan).forEach(shell()::say);
+            shell().say("dry run: nothing was changed");
+        });
+        return detailedExitCode && plan.changes() ? ExitCode.CHANGES : ExitCode.DONE;
     }
 
     private String path() {
@@ -96,7 +118,7 @@ final class ApplyCommand extends ChangeCommand {
 
     /** Prints the plan. A large inventory is applied in as many requests as the server needs. */
     private ApplyBody apply(ServerClient server, ApplyRequest request) {
-        var first = !dryRun && request.text().length() > LARGE_CHARACTERS ? request.continuingAfter("") : request;
+        var first = request.text().length() > LARGE_CHARACTERS ? request.continuingAfter("") : request;
         var plan = server.post(path(), first, ApplyBody.class);
         PlanStory.lines(plan).forEach(shell()::say);
         while (plan.continueAfter().isPresent()) {

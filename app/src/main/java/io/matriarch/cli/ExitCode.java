@@ -10,5 +10,8 @@ final class ExitCode {
     static final int USAGE = 2;
     static final int UNREACHABLE = 3;
 
+    /** Only with {@code apply --detailed-exit-code}. */
+    static final int CHANGES = 4;
+
     private ExitCode() {}
 }

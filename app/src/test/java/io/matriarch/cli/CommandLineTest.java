@@ -166,6 +166,23 @@ class CommandLineTest {
     }
 
     @Test
+    void aDryRunTellsAPipelineWhetherThereAreChanges() throws Exception {
+        var file = inventory();
+        var changed = matriarch("apply", file.toString(), "--dry-run", "--output", "json", "--detailed-exit-code");
+        assertThat(changed.exitCode()).isEqualTo(4);
+        assertThat(JSON.readTree(changed.out()).at("/steps/0/kind").asText()).isEqualTo("register-cluster");
+        assertThat(matriarch("apply", file.toString(), "--detailed-exit-code").exitCode())
+                .isEqualTo(2);
+        assertThat(matriarch("apply", file.toString(), "--output", "json").exitCode())
+                .isEqualTo(2);
+        assertThat(api.clusters.commands()).isEmpty();
+
+        Files.writeString(file, "all: { children: { web: { hosts: { 10.10.10.11: {} } } } }");
+        var unchanged = matriarch("apply", file.toString(), "--dry-run", "--detailed-exit-code");
+        assertThat(unchanged.exitCode()).as(unchanged.err()).isZero();
+    }
+
+    @Test
     void readsAnInventoryThatAnEditorHasWrittenInUtf16() throws Exception {
         var file = directory.resolve("wide.yml");
         for (var encoding : List.of("UTF-16LE", "UTF-16BE")) {
