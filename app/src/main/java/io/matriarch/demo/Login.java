@@ -22,13 +22,22 @@ record Login(int port) {
 
     /** A connection to one node; every wait on it is bounded by a second or two. */
     Connection connect(Host node) throws SQLException {
+        return connect(node, 1, 2);
+    }
+
+    /** For work outside a measurement, which a busy machine may delay. */
+    Connection connectUnhurried(Host node) throws SQLException {
+        return connect(node, 30, 30);
+    }
+
+    private Connection connect(Host node, int connectSeconds, int answerSeconds) throws SQLException {
         var properties = new Properties();
         properties.setProperty("user", USER);
         properties.setProperty("password", PASSWORD);
         properties.setProperty("ApplicationName", "matriarch-demo");
-        properties.setProperty("connectTimeout", "1");
-        properties.setProperty("loginTimeout", "2");
-        properties.setProperty("socketTimeout", "2");
+        properties.setProperty("connectTimeout", Integer.toString(connectSeconds));
+        properties.setProperty("loginTimeout", Integer.toString(answerSeconds));
+        properties.setProperty("socketTimeout", Integer.toString(answerSeconds));
         properties.setProperty("tcpKeepAlive", "true");
         // The first handshake of a JVM can outlast these timeouts, and would count as an outage.
         properties.setProperty("sslmode", "disable");

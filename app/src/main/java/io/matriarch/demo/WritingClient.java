@@ -36,7 +36,7 @@ final class WritingClient implements AutoCloseable {
 
     /** Makes the table on the leader and begins to write. */
     void start(Host leader) {
-        try (var connection = login.connect(leader);
+        try (var connection = login.connectUnhurried(leader);
                 var statement = connection.createStatement()) {
             statement.execute(TABLE);
         } catch (SQLException e) {
@@ -50,7 +50,7 @@ final class WritingClient implements AutoCloseable {
 
     /** The numbers of the rows that are in the table on this node. */
     BitSet rowsOn(Host node) {
-        try (var connection = login.connect(node);
+        try (var connection = login.connectUnhurried(node);
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery("select number from written")) {
             var numbers = new BitSet();
