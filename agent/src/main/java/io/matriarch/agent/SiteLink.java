@@ -186,7 +186,8 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                         SiteRecord.of(turn.config.settings()),
                         link.servers().toList(),
                         link.hosts.entrySet().stream()
-                                .filter(host -> host.getValue().server.isEmpty())
+                                .filter(host ->
+                                        host.getValue().server.isEmpty() && host.getValue().attempts == ATTEMPTS)
                                 .map(host -> "%s: %s".formatted(host.getKey(), host.getValue().problem))
                                 .toList(),
                         link.primary,

@@ -50,12 +50,13 @@ final class StandbyLeading {
         var held = LeaseKeeping.isHeldFor(turn, goal);
         var refusal = turn.obstacle();
         var upstream = AgentDecider.upstream(turn);
-        if (goal.site().filter(record -> record.role() == SiteRole.FENCED).isPresent()) {
+        var role = SiteLink.record(turn.pledge, turn.config).role();
+        if (role == SiteRole.FENCED) {
             // If it streamed, members with more WAL would be rewound to it.
             runAlone(turn, "this site is fenced until `matriarch site rejoin`");
         } else if (upstream.isEmpty()) {
             runAlone(turn, "the other site has no reachable primary");
-        } else if (goal.site().filter(record -> record.role().keepsWal()).isPresent()) {
+        } else if (role.keepsWal()) {
             followWithoutLoss(turn, upstream.get());
         } else {
             Following.pursue(turn, goal.system(), true, upstream.get());

@@ -51,6 +51,33 @@ final class StandbySiteTest {
     }
 
     @Test
+    void aForcedPromotionTakesAMemberOnALaterTimeline() {
+        scene.withSite(1, site(false))
+                .cutOffStandbyAt(3, "0/4000000")
+                .onTimeline(3, 2)
+                .commanded(promote(SiteRequest.Force.WITHOUT_PRIMARY));
+
+        assertThat(scene.recorded().getLast())
+                .isInstanceOfSatisfying(
+                        FailoverStarted.class,
+                        started -> assertThat(started.to()).isEqualTo(Scene.instance(3)));
+    }
+
+    @Test
+    void aForcedPromotionWaitsForEveryHostOfTheOtherSite() {
+        var two = Scene.aStandbyClusterOf(
+                new UpstreamSpec(PEER, 5432),
+                Scene.declaration()
+                        .settings()
+                        .withNamed(
+                                new TreeMap<>(Map.of("pg_site_peer", "pg-east", "pg_site_hosts", PEER + ",10.9.0.2"))));
+
+        assertThat(two.withSite(1, site(false)).decide(promote(SiteRequest.Force.WITHOUT_PRIMARY)))
+                .asString()
+                .contains("has not reported");
+    }
+
+    @Test
     void aLeaderThatIsBeingRewoundIsNotReplaced() {
         assertThat(scene.starting(1).withSite(1, site(true)).react().recorded()).isEmpty();
         assertThat(scene.withSite(1, site(false)).react().recorded()).hasAtLeastOneElementOfType(LeaderSuspected.class);

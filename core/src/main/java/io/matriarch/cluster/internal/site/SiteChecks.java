@@ -112,7 +112,12 @@ record SiteChecks(SiteView view) {
                 : report.site()
                         .filter(site -> site.servers().isEmpty())
                         .map(site -> "%s cannot log in to %s: %s"
-                                .formatted(report.instance(), view.peer(), String.join(", ", site.problems())));
+                                .formatted(
+                                        report.instance(),
+                                        view.peer(),
+                                        site.problems().isEmpty()
+                                                ? "no answer yet"
+                                                : String.join(", ", site.problems())));
     }
 
     private Stream<String> missingSlots() {

@@ -14,6 +14,7 @@ import io.matriarch.protocol.internal.site.SiteSwitch.Phase;
 import io.matriarch.protocol.internal.site.SiteToken;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides the {@code site} commands. */
@@ -131,8 +132,8 @@ public final class SiteDecider {
         if (view.pair().isPresent()
                 && view.report(view.leader())
                         .flatMap(AgentReport::site)
-                        .filter(site ->
-                                !site.servers().isEmpty() || !site.problems().isEmpty())
+                        .filter(site -> site.servers().size() + site.problems().size()
+                                >= Set.copyOf(view.pair().get().hosts()).size())
                         .isEmpty()) {
             return notReady("the agent of %s has not reported whether %s %s"
                     .formatted(view.leader(), view.peer(), STILL_WRITABLE));

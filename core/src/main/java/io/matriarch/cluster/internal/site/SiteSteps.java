@@ -179,7 +179,9 @@ record SiteSteps(SiteView view) {
                 leaderChange(
                                 primary,
                                 "an operator forced this site to become writable",
-                                synchronous(primary, view.context().members(view::streams)))
+                                synchronous(
+                                        primary,
+                                        view.context().members(id -> view.streams(id) || id.equals(view.leader()))))
                         .losing(new PossibleLoss(status.missingBytes(), Optional.empty())));
     }
 

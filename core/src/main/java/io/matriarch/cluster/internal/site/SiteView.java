@@ -196,16 +196,18 @@ record SiteView(DecisionContext context) {
                                 && context.seen().node(id).isRunningStandby());
     }
 
-    /** The leader, unless a former one has come back with more WAL of the same timeline. */
+    /** The leader, unless a former one has come back on a later timeline or with more WAL. */
     InstanceId furthest() {
-        var timeline = server(leader()).flatMap(PostgresReport::timeline);
-        var byPosition = Comparator.comparing(
-                (InstanceId id) -> server(id).flatMap(PostgresReport::position).orElse(Lsn.ZERO));
+        var byPosition = Comparator.comparing((InstanceId id) -> server(id)
+                        .flatMap(PostgresReport::timeline)
+                        .map(Timeline::value)
+                        .orElse(0))
+                .thenComparing(
+                        id -> server(id).flatMap(PostgresReport::position).orElse(Lsn.ZERO));
         return promotable()
                 .filter(id -> !streams(id)
                         && server(id)
-                                .filter(other -> other.timeline().equals(timeline)
-                                        && other.system().equals(state().system()))
+                                .filter(other -> other.system().equals(state().system()))
                                 .isPresent()
                         && context.seen().node(id).storage().damage().isEmpty()
                         && byPosition.compare(id, leader()) > 0)
