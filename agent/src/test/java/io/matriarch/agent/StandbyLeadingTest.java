@@ -4,15 +4,24 @@ import static io.matriarch.agent.AgentWorld.directory;
 import static io.matriarch.agent.AgentWorld.lead;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.PeerServer;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** How an agent leads a cluster that is a standby of a server outside. */
@@ -95,6 +104,41 @@ class StandbyLeadingTest {
         world.told(AgentWorld.follow(2, false)).settles();
         assertThat(world.holder).isEmpty();
         assertThat(world.works()).doesNotContain("Stop");
+    }
+
+    /** Else the next member would be made leader, and each in turn would be cloned from the other site. */
+    @Test
+    void isRebuildingDuringTheCloneThatFollowsAFailedRewind() {
+        var settings = ClusterSettings.defaults()
+                .withNamed(new TreeMap<>(Map.of(
+                        "pg_site_peer", "pg-east", "pg_site_hosts", OUTSIDE.address().value())));
+        var primary = new PeerServer(
+                OUTSIDE.address(),
+                AgentWorld.SYSTEM,
+                true,
+                new Timeline(2),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                new Lsn(2000),
+                Optional.empty());
+        var world = new AgentWorld()
+                .stopped(directory(true, true))
+                .fails(ServerWork.Rewind.class)
+                .slow(ServerWork.Clone.class)
+                .attached()
+                .told(new ToAgent.Configure(AgentWorld.config(settings)));
+        world.fit = new Fit.OtherFork(new Lsn(900), new Lsn(1000));
+        world.step(new Input.PeerSeen(OUTSIDE.address(), Optional.of(primary), ""));
+
+        world.told(leadStandbys(2, false)).runs(Duration.ofMinutes(1));
+        assertThat(world.works()).containsSubsequence("Rewind", "Clone");
+        assertThat(world.report().site().orElseThrow().rebuilding()).isTrue();
+
+        world.fails(ServerWork.Clone.class).release().runs(Duration.ofSeconds(1));
+        assertThat(world.report().site().orElseThrow().rebuilding()).isFalse();
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.matriarch.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderSuspected;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteReport;
@@ -12,10 +14,12 @@ import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class StandbySiteTest {
@@ -75,6 +79,58 @@ final class StandbySiteTest {
         assertThat(two.withSite(1, site(false)).decide(promote(SiteRequest.Force.WITHOUT_PRIMARY)))
                 .asString()
                 .contains("has not reported");
+    }
+
+    @Test
+    void aSiteThatSendsWalIsNotLostBecauseItAnswersNoQuery() {
+        var force = promote(SiteRequest.Force.WITHOUT_PRIMARY);
+
+        assertThat(streamingFromPeer(Duration.ofSeconds(3)).decide(force))
+                .asString()
+                .contains("10.9.0.1 answers no query, but sends WAL");
+        assertThat(streamingFromPeer(Duration.ofSeconds(6)).decide(force)).isInstanceOf(Decision.Accepted.class);
+    }
+
+    @Test
+    void theNextCandidateOfAForcedPromotionIsOnTheLatestTimelineToo() {
+        var quorum = Scene.aStandbyClusterOf(
+                new UpstreamSpec(PEER, 5432), scene.state().settings().withBounds(Duration.ofSeconds(30), 0));
+        quorum.withSite(1, site(false)).commanded(promote(SiteRequest.Force.WITHOUT_PRIMARY));
+        quorum.hostVanishes(1).leaseRunsOut();
+
+        for (var second = 0; second < 60 && failovers(quorum).size() < 2; second++) {
+            quorum.after(Duration.ofSeconds(1))
+                    .cutOffStandbyAt(2, "0/3000000")
+                    .onTimeline(2, 2)
+                    .cutOffStandbyAt(3, "0/4000000")
+                    .onTimeline(3, 1)
+                    .react();
+        }
+
+        assertThat(failovers(quorum)).containsExactly(Scene.instance(1), Scene.instance(2));
+    }
+
+    private static List<InstanceId> failovers(Scene scene) {
+        return scene.recorded().stream()
+                .flatMap(event -> event instanceof FailoverStarted started ? Stream.of(started.to()) : Stream.empty())
+                .toList();
+    }
+
+    private Scene streamingFromPeer(Duration silence) {
+        var own = scene.seen().node(Scene.instance(1)).report().orElseThrow().postgres();
+        var upstream = new PostgresReport.Upstream(Optional.of(PEER), true, Optional.of(silence), own.position());
+        var server = new PostgresReport(
+                own.state(),
+                own.role(),
+                own.system(),
+                own.timeline(),
+                own.position(),
+                own.replayed(),
+                Optional.of(upstream),
+                own.standbys(),
+                own.version(),
+                own.failure());
+        return scene.report(1, server, Optional.of(scene.state().epoch())).withSite(1, site(false));
     }
 
     @Test

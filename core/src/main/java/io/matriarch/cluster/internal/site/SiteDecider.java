@@ -126,6 +126,14 @@ public final class SiteDecider {
                     "%s shows no token; pass the one of `matriarch site demote`. `matriarch site promote %s --force` loses %s"
                             .formatted(view.peer(), state.name(), new SiteLag(view).possibleLoss()));
         }
+        if (view.unansweringSender().isPresent()) {
+            return notReady(
+                    "%s probably %s: %s answers no query, but sends WAL; stop that server, or cut it off from this site"
+                            .formatted(
+                                    view.peer(),
+                                    STILL_WRITABLE,
+                                    view.unansweringSender().get()));
+        }
         if (!view.isSteady()) {
             return notReady("its leader %s is unhealthy, or etcd is unreachable".formatted(view.leader()));
         }

@@ -277,7 +277,8 @@ public final class SiteProgress {
                         .map(token -> view.hasReceived(id, token))
                         .orElse(true))
                 .toList();
-        return ready.stream()
+        var candidates = running.token().isPresent() ? ready : view.promotableOnLatestTimeline();
+        return candidates.stream()
                 .max(Comparator.comparing((InstanceId id) -> state.suspicion()
                                 .filter(suspicion -> suspicion.isLastTried(id))
                                 .isEmpty())

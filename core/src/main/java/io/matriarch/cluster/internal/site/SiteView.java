@@ -14,6 +14,7 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.protocol.internal.site.SitePair;
@@ -21,6 +22,7 @@ import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteReport;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.internal.site.SiteToken;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +32,9 @@ import java.util.stream.Stream;
 
 /** One cluster of a pair, and the other as the reachable agents see it. */
 record SiteView(DecisionContext context) {
+
+    /** A primary sends a heartbeat write every second. Less than the 10 s for which the command line repeats a forced promotion. */
+    private static final Duration SENDER_SILENCE = Duration.ofSeconds(5);
 
     ClusterState state() {
         return context.state();
@@ -146,6 +151,20 @@ record SiteView(DecisionContext context) {
                 .isPresent();
     }
 
+    /** A server of the other site that sends WAL but answers no query: a primary without a free connection, say. */
+    Optional<NodeAddress> unansweringSender() {
+        return server(leader())
+                .flatMap(PostgresReport::upstream)
+                .filter(upstream -> upstream.streaming()
+                        && upstream.silence()
+                                .filter(silence -> silence.compareTo(SENDER_SILENCE) < 0)
+                                .isPresent())
+                .flatMap(PostgresReport.Upstream::address)
+                .filter(sender -> pair().filter(pair -> pair.hosts().contains(sender))
+                                .isPresent()
+                        && peerServers().map(PeerServer::address).noneMatch(sender::equals));
+    }
+
     /** The other site in the primary's {@code pg_stat_replication}. */
     Optional<PostgresReport.StandbyLink> link() {
         return server(leader()).stream()
@@ -198,20 +217,32 @@ record SiteView(DecisionContext context) {
 
     /** The leader, unless a former one has come back on a later timeline or with more WAL. */
     InstanceId furthest() {
-        var byPosition = Comparator.comparing((InstanceId id) -> server(id)
-                        .flatMap(PostgresReport::timeline)
-                        .map(Timeline::value)
-                        .orElse(0))
+        var byPosition = Comparator.comparing(this::timelineOf)
                 .thenComparing(
                         id -> server(id).flatMap(PostgresReport::position).orElse(Lsn.ZERO));
         return promotable()
                 .filter(id -> !streams(id)
-                        && server(id)
-                                .filter(other -> other.system().equals(state().system()))
-                                .isPresent()
+                        && hasOwnData(id)
                         && context.seen().node(id).storage().damage().isEmpty()
                         && byPosition.compare(id, leader()) > 0)
                 .max(byPosition)
                 .orElseGet(this::leader);
+    }
+
+    /** A member on an earlier timeline lacks the later one's commits, however much WAL it has. */
+    List<InstanceId> promotableOnLatestTimeline() {
+        var members = promotable().filter(this::hasOwnData).toList();
+        var latest = members.stream().mapToInt(this::timelineOf).max().orElse(0);
+        return members.stream().filter(id -> timelineOf(id) == latest).toList();
+    }
+
+    private boolean hasOwnData(InstanceId id) {
+        return server(id)
+                .filter(server -> server.system().equals(state().system()))
+                .isPresent();
+    }
+
+    private int timelineOf(InstanceId id) {
+        return server(id).flatMap(PostgresReport::timeline).map(Timeline::value).orElse(0);
     }
 }

@@ -9,10 +9,10 @@ import java.util.Optional;
  *
  * @param own the record in its configuration
  * @param servers those of the other site that answer, with this cluster's system identifier
- * @param problems one for each of the others, once it has failed several times
+ * @param problems one for each of the others; for one that has never answered, only after several attempts
  * @param lastPrimary the last answer of a primary there
  * @param writable the newest record with which the other site was seen to be writable
- * @param rebuilding whether this standby leader is being rewound or cloned from the other site, so far without a failure
+ * @param rebuilding whether this standby leader is being rewound or cloned from the other site, so far without a failure other than that of a rewind
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record SiteReport(
