@@ -111,7 +111,10 @@ class StandbyLeadingTest {
     void isRebuildingDuringTheCloneThatFollowsAFailedRewind() {
         var settings = ClusterSettings.defaults()
                 .withNamed(new TreeMap<>(Map.of(
-                        "pg_site_peer", "pg-east", "pg_site_hosts", OUTSIDE.address().value())));
+                        "pg_site_peer",
+                        "pg-east",
+                        "pg_site_hosts",
+                        OUTSIDE.address().value())));
         var primary = new PeerServer(
                 OUTSIDE.address(),
                 AgentWorld.SYSTEM,

@@ -160,9 +160,9 @@ record SiteView(DecisionContext context) {
                                 .filter(silence -> silence.compareTo(SENDER_SILENCE) < 0)
                                 .isPresent())
                 .flatMap(PostgresReport.Upstream::address)
-                .filter(sender -> pair().filter(pair -> pair.hosts().contains(sender))
-                                .isPresent()
-                        && peerServers().map(PeerServer::address).noneMatch(sender::equals));
+                .filter(sender ->
+                        pair().filter(pair -> pair.hosts().contains(sender)).isPresent()
+                                && peerServers().map(PeerServer::address).noneMatch(sender::equals));
     }
 
     /** The other site in the primary's {@code pg_stat_replication}. */
