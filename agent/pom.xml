@@ -125,6 +125,21 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>native-watchdog</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="bash" failonerror="true">
+                  <arg value="${project.basedir}/../scripts/native-watchdog"/>
+                  <arg value="${project.build.outputDirectory}/io/matriarch/agent/deadman/watchdog"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>host-runtime</id>
             <phase>package</phase>
             <goals>

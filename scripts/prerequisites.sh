@@ -6,7 +6,7 @@
 #   scripts/prerequisites.sh live       those, and the network and disk tools of `matriarch simulate --live`
 #   scripts/prerequisites.sh lab        what `bench/failover` runs on its test hosts: servers, other HA systems, a client
 #   scripts/prerequisites.sh soak       what `./dev soak` runs on its test hosts: servers, disks, a client
-#   scripts/prerequisites.sh linters    what `./dev check` runs on scripts: Ruff, mypy, ShellCheck
+#   scripts/prerequisites.sh linters    what `./dev check` runs on scripts and C: Ruff, mypy, ShellCheck, Cppcheck
 #
 # Also sourced for its functions, in a checkout and in a package. All messages go to stderr.
 
@@ -102,6 +102,7 @@ missing_packages() {
     have curl || printf 'curl\ttests HTTPS\n'
     have sudo || printf 'sudo\tlets an agent move the virtual IP\n'
     missing_for_api
+    missing_for_watchdog
     have dnsmasq || printf 'dnsmasq-base\ttests the DNS hosts files\n'
     [ -x /usr/bin/patronictl ] || printf 'patroni\ttests that patronictl can read our etcd keys\n'
     for_python etcd || printf "python3-etcd\tPatroni's etcd client\n"
@@ -116,7 +117,13 @@ missing_for_api() {
     have git || printf 'git\treads the sources of the releases\n'
     [ -x /usr/bin/python3 ] || printf 'python3\truns the steps of ./dev test\n'
 }
+missing_for_watchdog() {
+    have gcc || printf 'gcc\tcompiles the watchdog process\n'
+    [ -f /usr/include/stdio.h ] || printf "libc6-dev\tthe C library's headers\n"
+}
 missing_for_linters() {
+    missing_for_watchdog
+    have cppcheck || printf 'cppcheck\tchecks C sources\n'
     have shellcheck || printf 'shellcheck\tchecks shell scripts\n'
     for_python mypy || printf 'mypy\tchecks the types of Python scripts\n'
     [ -d /usr/lib/python3/dist-packages/psycopg2-stubs ] || printf 'python3-typeshed\tthe types of psycopg2\n'
@@ -127,6 +134,7 @@ missing_for_node() {
     have npm || printf "npm\tinstalls the web console's libraries\n"
 }
 missing_for_packaging() {
+    missing_for_watchdog
     have mvn || printf 'maven\tbuilds Matriarch\n'
     have rpmbuild || printf 'rpm\twrites the .rpm\n'
     have asciidoctor || printf 'asciidoctor\twrites the man pages\n'

@@ -12,7 +12,7 @@ PATTERNS = {
     "postmaster": r"\S*/postgres (?!.*(--single|-C ))(.* )?-D ",
     "postgres": r"\S*/postgres |postgres: ",
     "agent": r"\S*java .* agent( |$)",
-    "deadman": r"\S*java .*DeadmanMain",
+    "deadman": r"\S*(java|watchdog) .*DeadmanMain",
     "orchestrator": r"\S*java .* server --config ",
     "any": r"",
 }

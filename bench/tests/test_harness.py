@@ -101,6 +101,7 @@ class RoleTest(unittest.TestCase):
             "sshd: postgres [priv] ": [],
             "/jdk/bin/java -jar /n/agent/m.jar agent --config /n/agent/config.json ": ["agent"],
             "/jdk/bin/java -cp /n/agent/m.jar io.matriarch.agent.deadman.DeadmanMain /n/agent/d.sock ": ["deadman"],
+            "/n/agent/watchdog io.matriarch.agent.deadman.DeadmanMain /n/agent/d.sock ": ["deadman"],
             "/jdk/bin/java -jar m.jar server --config m.conf ": ["orchestrator"],
             "/jdk/bin/java -jar m.jar backup pg-test ": [],
         }.items():

@@ -2,17 +2,13 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.agent.postgres.Waiting;
-import io.matriarch.runtime.Ticker;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * How the deadman of one instance is started and ended.
@@ -28,23 +24,6 @@ record DeadmanProcess(Path socket, Path data, Path agent) {
         this(socket, data, data.resolveSibling("agent"));
     }
 
-    /**
-     * What a JVM needs least with. It writes no file of its own either (UsePerfData): the disk may stand still.
-     */
-    private static final List<String> SMALL = List.of(
-            "-Xms1m",
-            "-Xmx8m",
-            "-Xss256k",
-            "-XX:+UseSerialGC",
-            "-Xint",
-            "-XX:ReservedCodeCacheSize=3m",
-            "-XX:-UsePerfData",
-            "-XX:+DisableAttachMechanism",
-            "-XX:+UseCompactObjectHeaders",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:ArchiveRelocationMode=0",
-            "-Xshare:auto");
-
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(2);
     private static final Duration BETWEEN_KILLS = Duration.ofMillis(5);
 
@@ -54,12 +33,9 @@ record DeadmanProcess(Path socket, Path data, Path agent) {
      * @param vigil what it shall do until it is told something else
      */
     void start(String vigil) throws IOException {
-        var command = new ArrayList<>(List.of(
-                "setsid",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(SMALL);
-        command.addAll(
-                List.of("-cp", classes(), DeadmanMain.class.getName(), socket.toString(), data.toString(), vigil));
+        var command = new ArrayList<>(List.of("setsid"));
+        command.addAll(WatchdogProgram.command(agent));
+        command.addAll(List.of(socket.toString(), data.toString(), vigil));
         var builder = new ProcessBuilder(command)
                 // Below where its agent works: who looks for all that belongs to this instance finds it.
                 .directory(agent().toFile())
@@ -69,26 +45,6 @@ record DeadmanProcess(Path socket, Path data, Path agent) {
                         agent().resolve("deadman.log").toFile()));
         builder.environment().keySet().removeIf(name -> name.contains("JAVA") || name.contains("JDK"));
         builder.start();
-    }
-
-    /** The jar that this agent runs from, or the two modules that the process needs. */
-    private static String classes() {
-        return Stream.of(DeadmanMain.class, Ticker.class)
-                .map(DeadmanProcess::location)
-                .distinct()
-                .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    private static String location(Class<?> type) {
-        try {
-            return Path.of(type.getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .toString();
-        } catch (URISyntaxException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 
     /**
