@@ -154,6 +154,7 @@ final class AgentProcess {
                         led = state.lastLed(led, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
                         snapshot.set(seen(state, publisher));
+                        port.snapshotChanged();
                         https.consider(state.config());
                         etcdSettings.accept(state.config());
                         around.consider(state, ticker.nanos());

@@ -40,11 +40,18 @@ final class Answers {
 
     /** The path of a request, without a trailing slash. */
     static String path(URI uri) {
-        return uri.getPath() == null ? "/" : uri.getPath().replaceFirst("(?<=.)/$", "");
+        var path = uri.getPath() == null ? "/" : uri.getPath();
+        return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 
     /** The answer to a GET of {@code path} with its decoded query. */
     static Answer of(String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now) {
+        return of(path, query, seen, inquiry, now, true);
+    }
+
+    /** @param withBody false leaves out the body of a health check, which can take a read from etcd */
+    static Answer of(
+            String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now, boolean withBody) {
         var leader = seen.isLeaderAt(now);
         var standbyLeader = seen.isStandbyLeaderAt(now);
         return switch (path) {
@@ -61,10 +68,12 @@ final class Answers {
             case "/metrics" -> Answer.text(Answer.OK, Metrics.of(seen, inquiry, leader, standbyLeader));
             default ->
                 path.startsWith(ServiceMembers.POOLED + "/")
-                        ? pooled(of(path.substring(ServiceMembers.POOLED.length()), query, seen, inquiry, now), seen)
+                        ? pooled(
+                                of(path.substring(ServiceMembers.POOLED.length()), query, seen, inquiry, now, withBody),
+                                seen)
                         : Answer.json(
                                 passes(path, query, seen, inquiry, now) ? Answer.OK : Answer.UNAVAILABLE,
-                                body(seen, inquiry));
+                                withBody ? body(seen, inquiry) : "");
         };
     }
 

@@ -24,7 +24,7 @@ public final class RestPort implements AutoCloseable {
     private final Opening opening;
     private final Pause pause;
     private final Consumer<Optional<String>> trouble;
-    private @Nullable RestServer server;
+    private volatile @Nullable RestServer server;
     private boolean closed;
 
     private RestPort(Opening opening, Pause pause, Consumer<Optional<String>> trouble) {
@@ -46,12 +46,17 @@ public final class RestPort implements AutoCloseable {
 
     /** Closes the server, if there is one, and opens another. */
     public synchronized void reopen() {
-        if (server != null) {
-            server.close();
-            server = null;
-        }
+        closeServer();
         if (!isDone()) {
             Thread.ofVirtual().name("rest port").start(this::tryOn);
+        }
+    }
+
+    /** Call it after each new snapshot. Returns at once. */
+    public void snapshotChanged() {
+        var open = server;
+        if (open != null) {
+            open.snapshotChanged();
         }
     }
 
@@ -82,8 +87,14 @@ public final class RestPort implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        if (server != null) {
-            server.close();
+        closeServer();
+    }
+
+    private void closeServer() {
+        var open = server;
+        server = null;
+        if (open != null) {
+            open.close();
         }
     }
 }

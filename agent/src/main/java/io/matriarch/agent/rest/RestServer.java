@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -48,11 +47,14 @@ public final class RestServer implements AutoCloseable {
     private volatile Optional<InetSocketAddress> requested = Optional.empty();
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private volatile BiFunction<String, SortedMap<String, String>, Answer> answers = (_, _) -> NOT_READY;
+    private final LeaderChanges leaderChanges = new LeaderChanges();
+    private volatile Function<Question, Answer> answers = _ -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
     private volatile Function<WriteApi.Call, Answer> writes = _ -> WriteApi.DISABLED;
 
     private volatile Supplier<Optional<Snapshot>> snapshots = Optional::empty;
+
+    private record Question(String path, SortedMap<String, String> query, boolean withBody) {}
 
     private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
@@ -104,7 +106,7 @@ public final class RestServer implements AutoCloseable {
         var ahead = Optional.ofNullable(BOUND_AHEAD.get()).filter(rest -> rest.requested.equals(Optional.of(wanted)));
         var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
         rest.snapshots = snapshots;
-        rest.answers = (path, query) -> rest.answer(path, query, snapshots, inquiry, ticker);
+        rest.answers = question -> rest.answer(question, snapshots, inquiry, ticker);
         if (ahead.isPresent()) {
             https.ifPresent(own -> rest.listener.ifPresent(open -> open.continueWith(own)));
             BOUND_AHEAD.set(null);
@@ -122,8 +124,9 @@ public final class RestServer implements AutoCloseable {
      */
     public static RestServer forMetrics(InetAddress address, int port, Supplier<String> metrics) throws IOException {
         var rest = bound(new InetSocketAddress(address, port), Optional.empty());
-        rest.answers = (path, _) ->
-                path.equals("/metrics") ? Answer.text(Answer.OK, metrics.get()) : Answer.text(Answer.NOT_FOUND, "");
+        rest.answers = question -> question.path().equals("/metrics")
+                ? Answer.text(Answer.OK, metrics.get())
+                : Answer.text(Answer.NOT_FOUND, "");
         rest.server.start();
         return rest;
     }
@@ -177,7 +180,8 @@ public final class RestServer implements AutoCloseable {
         var rest = create(https);
         rest.previous = previous;
         rest.writes = _ -> WriteApi.STARTING;
-        rest.answers = (path, query) -> previous.to(path, query, ticker.nanos()).orElse(NOT_READY);
+        rest.answers = question ->
+                previous.to(question.path(), question.query(), ticker.nanos()).orElse(NOT_READY);
         return rest;
     }
 
@@ -194,12 +198,7 @@ public final class RestServer implements AutoCloseable {
         return true;
     }
 
-    private Answer answer(
-            String path,
-            SortedMap<String, String> query,
-            Supplier<Optional<Snapshot>> snapshots,
-            Inquiry inquiry,
-            Ticker ticker) {
+    private Answer answer(Question question, Supplier<Optional<Snapshot>> snapshots, Inquiry inquiry, Ticker ticker) {
         // Read before the snapshot: if another request has dropped them, this one sees a snapshot at least as new.
         var before = previous;
         var seen = snapshots.get();
@@ -207,8 +206,9 @@ public final class RestServer implements AutoCloseable {
             before = PreviousAnswers.NONE;
             previous = before;
         }
-        return before.to(path, query, ticker.nanos())
-                .or(() -> seen.map(snapshot -> Answers.of(path, query, snapshot, inquiry, ticker.nanos())))
+        return before.to(question.path(), question.query(), ticker.nanos())
+                .or(() -> seen.map(snapshot -> Answers.of(
+                        question.path(), question.query(), snapshot, inquiry, ticker.nanos(), question.withBody())))
                 .orElse(NOT_READY);
     }
 
@@ -216,6 +216,11 @@ public final class RestServer implements AutoCloseable {
     public RestServer accepting(WriteApi api) {
         writes = api::answer;
         return this;
+    }
+
+    /** Ends the {@link HeldCheck held checks} if the instance has become the leader. */
+    void snapshotChanged() {
+        snapshots.get().ifPresent(leaderChanges::consider);
     }
 
     public int port() {
@@ -236,7 +241,8 @@ public final class RestServer implements AutoCloseable {
 
     private void respond(HttpExchange exchange, boolean withBody) throws IOException {
         var uri = exchange.getRequestURI();
-        var answer = answers.apply(Answers.path(uri), query(uri.getRawQuery()));
+        var question = new Question(Answers.path(uri), query(uri.getRawQuery()), withBody);
+        var answer = HeldCheck.answer(exchange.getRequestHeaders(), leaderChanges, () -> answers.apply(question));
         send(exchange, answer, withBody);
     }
 

@@ -257,8 +257,15 @@ final class Haproxy {
             body("filter trace quiet");
         }
         https(situation).ifPresent(_ -> awaitAgent());
+        var wait = "";
+        if (ServiceMembers.ASKS_WHO_LEADS.contains(service.check())) {
+            // The agent of a server that is down answers when it becomes the leader, or after half of `timeout check`.
+            body("http-check send-state");
+            wait = " hdr Prefer wait="
+                    + Timings.of(config.settings()).tolerance().toSeconds() / 2;
+        }
         body(
-                "http-check send meth OPTIONS uri " + check(service),
+                "http-check send meth OPTIONS uri " + check(service) + wait,
                 "http-check expect status 200",
                 "default-server " + service.options().orElseGet(this::serverOptions));
         if (service.address().isEmpty()) {

@@ -25,6 +25,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
+import io.matriarch.runtime.Ticker;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,6 +38,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -543,6 +547,38 @@ class AnswersTest {
                         .get("maximum_lag_on_failover")
                         .asLong())
                 .isEqualTo(1_048_576);
+    }
+
+    @Test
+    void holdsAFailingCheckOfAServerThatIsDownUntilItLeads() throws Exception {
+        var seen = new AtomicReference<>(replica(true));
+        var asked = new Semaphore(0);
+        Ticker clock = () -> {
+            asked.release();
+            return NOW;
+        };
+        try (var server = RestServer.start(
+                        InetAddress.getLoopbackAddress(), 0, () -> Optional.of(seen.get()), NOBODY, clock);
+                var client = HttpClient.newHttpClient()) {
+            server.snapshotChanged();
+            var check = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary"))
+                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                    .header("Prefer", "wait=10");
+            var up = check.copy().header("X-Haproxy-Server-State", "UP 1/2; name=a");
+            assertThat(client.send(up.build(), HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(503);
+            var readsOfAnAnswer = asked.drainPermits();
+
+            var held = client.sendAsync(
+                    check.header("X-Haproxy-Server-State", "DOWN; name=a").build(),
+                    HttpResponse.BodyHandlers.discarding());
+            asked.acquire(readsOfAnAnswer);
+            seen.set(leader());
+            server.snapshotChanged();
+
+            assertThat(held.get(8, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+        }
     }
 
     @Test

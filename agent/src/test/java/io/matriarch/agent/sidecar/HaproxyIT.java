@@ -29,6 +29,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,39 @@ class HaproxyIT {
             agent.stop(0);
 
             assertThat(client.getInputStream().read()).isEqualTo(-1);
+        } finally {
+            agent.stop(0);
+            haproxy.stop();
+        }
+    }
+
+    @Test
+    void tellsTheAgentWhenItsServerIsDownAndHowLongTheAnswerMayTake(@TempDir Path directory) throws Exception {
+        var situation = situation(directory);
+        var status = new AtomicInteger(200);
+        var checks = new ConcurrentSkipListSet<String>();
+        var agent = HttpServer.create(
+                new InetSocketAddress(ADDRESS, situation.config().settings().restPort()), 0);
+        agent.createContext("/", exchange -> {
+            var headers = exchange.getRequestHeaders();
+            checks.add(
+                    headers.getFirst("X-Haproxy-Server-State").split(";", -1)[0] + ", " + headers.getFirst("Prefer"));
+            exchange.sendResponseHeaders(status.get(), -1);
+            exchange.close();
+        });
+        agent.start();
+        var haproxy = new SidecarProcess(
+                "haproxy", directory, OsAccount.ofThisProcess(), new Waiting(Ticker.system(), Pause.real()));
+        try {
+            var sidecar = Haproxy.of(situation).orElseThrow();
+            assertThat(haproxy.prepare(sidecar)).isEmpty();
+            haproxy.start(sidecar);
+            Eventually.within(TIMEOUT, () -> checks.contains("UP, wait=3"));
+            checks.clear();
+
+            status.set(503);
+
+            Eventually.within(TIMEOUT, () -> checks.contains("DOWN, wait=3"));
         } finally {
             agent.stop(0);
             haproxy.stop();
