@@ -13,6 +13,12 @@ final class DiskSpace {
 
     /** Of the file system that {@code directory} is on, links followed. */
     static Optional<Disk> at(Path directory) {
+        // For a FileStore Java reads the whole mount table, so one is used only to tell a full disk from a failure.
+        var file = directory.toFile();
+        var free = file.getUsableSpace();
+        if (free > 0) {
+            return Optional.of(new Disk(free, file.getTotalSpace())).filter(disk -> disk.totalBytes() > 0);
+        }
         try {
             var store = Files.getFileStore(directory);
             return Optional.of(new Disk(store.getUsableSpace(), store.getTotalSpace()));

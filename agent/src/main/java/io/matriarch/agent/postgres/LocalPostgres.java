@@ -77,6 +77,7 @@ public final class LocalPostgres implements PostgresServer {
     private final UpgradeSteps upgrade;
     private final WalStorage storage;
     private final DeclaredParameters parameters;
+    private final Look look = new Look();
     private final PendingParameters pending = new PendingParameters();
     private final InstalledVersion installed;
     private final ExtensionSupply extensions;
@@ -545,7 +546,7 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private PostgresReport look(Connection connection) throws SQLException {
-        return Look.at(connection, pending);
+        return look.at(connection, pending);
     }
 
     private PostgresReport observeEnded(Duration patience) {

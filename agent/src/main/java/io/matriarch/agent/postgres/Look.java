@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All that a report says of a running server, in one round trip. */
+/** All that a report says of a running server, in one round trip. For one thread at a time. */
 final class Look {
 
     /**
@@ -36,8 +36,11 @@ final class Look {
      *
      * <p>Who streams comes first: where a primary's WAL ends is not from before that ({@code Acknowledgements} rests on it).
      */
-    private static final String QUERY = """
+    private static final String PREPARE = """
+            DEALLOCATE ALL;
+            PREPARE matriarch_standbys AS
             SELECT application_name, state, sent_lsn, flush_lsn, replay_lsn FROM pg_stat_replication ORDER BY 1;
+            PREPARE matriarch_status AS
             SELECT r.standby,
                    (SELECT system_identifier::text FROM pg_control_system()) AS system,
                    current_setting('server_version_num')::int AS version,
@@ -81,14 +84,21 @@ final class Look {
             FROM (SELECT pg_is_in_recovery() AS standby) r LEFT JOIN pg_stat_wal_receiver w ON true
             """.replace("$TLS", ServerTls.LOADED);
 
-    private Look() {}
+    private static final String QUERY = "EXECUTE matriarch_standbys; EXECUTE matriarch_status";
+
+    /** The session that has the statements. Planning them takes the server longer than running them. */
+    private Optional<Connection> prepared = Optional.empty();
 
     /**
      * @param parameters what was found in earlier looks
      * @throws SQLException also when the server is promoted in the middle of it
      */
-    static PostgresReport at(Connection connection, PendingParameters parameters) throws SQLException {
+    PostgresReport at(Connection connection, PendingParameters parameters) throws SQLException {
         try (var statement = connection.createStatement()) {
+            if (!prepared.equals(Optional.of(connection))) {
+                statement.execute(PREPARE);
+                prepared = Optional.of(connection);
+            }
             statement.execute(QUERY);
             var standbys = new ArrayList<StandbyLink>();
             try (var result = statement.getResultSet()) {
