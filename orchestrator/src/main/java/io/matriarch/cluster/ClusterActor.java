@@ -17,7 +17,6 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
-import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.site.SiteCourier;
@@ -202,8 +201,8 @@ public final class ClusterActor
     }
 
     @Override
-    public RetentionCriteria retentionCriteria() {
-        return RetentionCriteria.snapshotEvery(SnapshotPolicy.EVERY_EVENTS, SnapshotPolicy.KEPT);
+    public boolean shouldSnapshot(ClusterState state, ClusterEvent event, long sequenceNumber) {
+        return sequenceNumber % SnapshotPolicy.EVERY_EVENTS == 0;
     }
 
     @Override

@@ -88,7 +88,12 @@ abstract class JournalContract {
                     .isPositive());
         }
         try (var journal = RunningJournal.start(config)) {
+            var snapshot = journal.log().snapshot(CLUSTER, Long.MAX_VALUE).orElseThrow();
+            assertThat(snapshot.state()).isEqualTo(fold((int) snapshot.sequence()));
+            assertThat(journal.log().snapshot(CLUSTER, 1)).isEmpty();
+
             change(journal, "UPDATE \"snapshot\" SET \"snapshot_ser_manifest\" = 'cluster-state.v99'");
+            assertThat(journal.log().snapshot(CLUSTER, Long.MAX_VALUE)).isEmpty();
             assertThat(journal.state(journal.cluster(CLUSTER)).state()).isEqualTo(fold(STORY.size()));
         }
     }

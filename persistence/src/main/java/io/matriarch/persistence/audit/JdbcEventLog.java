@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -32,6 +33,11 @@ public final class JdbcEventLog implements EventLog {
             "SELECT \"sequence_number\", \"event_ser_id\", \"event_ser_manifest\", \"event_payload\""
                     + " FROM \"event_journal\" WHERE \"persistence_id\" = ? AND \"sequence_number\" >= ?"
                     + " ORDER BY \"persistence_id\", \"sequence_number\" LIMIT ?";
+
+    private static final String SNAPSHOT =
+            "SELECT \"sequence_number\", \"snapshot_ser_manifest\", \"snapshot_payload\" FROM \"snapshot\""
+                    + " WHERE \"persistence_id\" = ? AND \"sequence_number\" <= ?"
+                    + " ORDER BY \"persistence_id\" DESC, \"sequence_number\" DESC LIMIT 1";
 
     private final Transactions transactions;
     private final JournalCodec codec = new JournalCodec();
@@ -84,6 +90,24 @@ public final class JdbcEventLog implements EventLog {
     @Override
     public StateAt at(ClusterName cluster, Instant time) {
         return Replay.asOf(cluster, all(cluster), time);
+    }
+
+    @Override
+    public Optional<StateAt> snapshot(ClusterName cluster, long sequence) {
+        return transactions.run("read a snapshot of " + cluster, connection -> {
+            try (var statement = connection.prepareStatement(SNAPSHOT)) {
+                statement.setString(1, PersistenceIds.of(cluster));
+                statement.setLong(2, sequence);
+                try (var row = statement.executeQuery()) {
+                    return row.next()
+                            ? Optional.of(
+                                    new StateAt(codec.decodeState(row.getString(2), row.getBytes(3)), row.getLong(1)))
+                            : Optional.empty();
+                } catch (UnreadablePayloadException ofAnotherVersion) {
+                    return Optional.empty();
+                }
+            }
+        });
     }
 
     private Iterator<Entry> all(ClusterName cluster) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Replays that begin at a remembered state instead of the first event. The states are kept in memory and come from earlier replays, never
- * from snapshots, so the first replay of a cluster reads its journal as far as it is asked. Calls block.
+ * Replays that begin at a {@link SnapshotReplay snapshot} instead of the first event. Where none is near, they begin at a state that an earlier
+ * replay has left in memory, so the first one reads the journal as far as it is asked. Calls block.
  */
 public final class ReplayIndex {
 
@@ -18,6 +18,7 @@ public final class ReplayIndex {
 
     private final EventLog log;
     private final int stride;
+    private final SnapshotReplay snapshots;
     private final Map<ClusterName, List<Stretch>> stretches = new ConcurrentHashMap<>();
 
     /** {@code stride} consecutive events: the earliest time among them, and the state after the last. */
@@ -30,17 +31,26 @@ public final class ReplayIndex {
     ReplayIndex(EventLog log, int stride) {
         this.log = log;
         this.stride = stride;
+        this.snapshots = new SnapshotReplay(log, stride);
     }
 
     /** As {@link EventLog#at(ClusterName, long)}. */
     public EventLog.StateAt at(ClusterName cluster, long sequence) {
+        return snapshots.at(cluster, sequence).orElseGet(() -> fromMemory(cluster, sequence));
+    }
+
+    /** As {@link EventLog#at(ClusterName, Instant)}, but see {@link SnapshotReplay#at(ClusterName, Instant)}. */
+    public EventLog.StateAt at(ClusterName cluster, Instant time) {
+        return snapshots.at(cluster, time).orElseGet(() -> fromMemory(cluster, time));
+    }
+
+    private EventLog.StateAt fromMemory(ClusterName cluster, long sequence) {
         var known = indexed(cluster, sequence);
         var start = before(cluster, known, (int) Math.min(known.size(), sequence / stride));
         return Replay.upTo(start, next(cluster, start).iterator(), sequence);
     }
 
-    /** As {@link EventLog#at(ClusterName, Instant)}. */
-    public EventLog.StateAt at(ClusterName cluster, Instant time) {
+    private EventLog.StateAt fromMemory(ClusterName cluster, Instant time) {
         var known = indexed(cluster, Long.MAX_VALUE);
         for (var index = known.size(); index >= 0; index--) {
             if (index == known.size() || !known.get(index).earliest().isAfter(time)) {

@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,6 +23,7 @@ class ReplayIndexTest {
     private static final int STRIDE = 4;
 
     private final List<EventLog.Entry> journal = new ArrayList<>();
+    private final TreeSet<Long> snapshots = new TreeSet<>();
     private int eventsRead;
 
     private final EventLog log = new EventLog() {
@@ -46,6 +48,11 @@ class ReplayIndexTest {
         public StateAt at(ClusterName cluster, Instant time) {
             return Replay.asOf(cluster, journal.iterator(), time);
         }
+
+        @Override
+        public Optional<StateAt> snapshot(ClusterName cluster, long sequence) {
+            return Optional.ofNullable(snapshots.floor(sequence)).map(taken -> at(cluster, taken));
+        }
     };
 
     private final ReplayIndex index = new ReplayIndex(log, STRIDE);
@@ -67,6 +74,34 @@ class ReplayIndexTest {
             }
             append(1 + count + random.nextInt(10));
         }
+    }
+
+    @Test
+    void agreesWithAFullReplayWhicheverSnapshotsThereAre() {
+        var random = new Random(1);
+        for (var count = 0; count < 60; count++) {
+            append(1 + count / 2);
+            if (random.nextInt(4) == 0) {
+                snapshots.add((long) journal.size());
+            }
+            for (var point = 0; point < 65; point++) {
+                var time = Instant.EPOCH.plusSeconds(point);
+                assertThat(index.at(CLUSTER, point)).isEqualTo(log.at(CLUSTER, point));
+                assertThat(index.at(CLUSTER, time)).isEqualTo(log.at(CLUSTER, time));
+            }
+            assertThat(index.at(CLUSTER, Long.MAX_VALUE)).isEqualTo(log.at(CLUSTER, Long.MAX_VALUE));
+        }
+    }
+
+    @Test
+    void theFirstReplayReadsAFewEventsAfterASnapshot() {
+        IntStream.range(0, 1_000).forEach(this::append);
+        snapshots.addAll(List.of(498L, 999L));
+
+        assertThat(index.at(CLUSTER, 500).sequence()).isEqualTo(500);
+        assertThat(index.at(CLUSTER, Long.MAX_VALUE).sequence()).isEqualTo(1_000);
+        assertThat(index.at(CLUSTER, Instant.EPOCH.plusSeconds(499)).sequence()).isEqualTo(500);
+        assertThat(eventsRead).isLessThan(30);
     }
 
     @Test

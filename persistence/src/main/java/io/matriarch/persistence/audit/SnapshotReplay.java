@@ -1,0 +1,61 @@
+package io.matriarch.persistence.audit;
+
+import io.matriarch.persistence.audit.EventLog.Entry;
+import io.matriarch.persistence.audit.EventLog.StateAt;
+import io.matriarch.protocol.id.ClusterName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Replays that begin at a snapshot. Each is empty where no readable one is near enough.
+ *
+ * @param reach how many events are read after the snapshot, at most
+ */
+record SnapshotReplay(EventLog log, int reach) {
+
+    Optional<StateAt> at(ClusterName cluster, long sequence) {
+        return log.snapshot(cluster, sequence).flatMap(start -> {
+            var wanted = sequence - start.sequence();
+            var entries = log.read(cluster, start.sequence() + 1, (int) Math.clamp(wanted, 1, reach));
+            return wanted <= reach || entries.size() < reach
+                    ? Optional.of(Replay.upTo(start, entries.iterator(), sequence))
+                    : Optional.empty();
+        });
+    }
+
+    /** An event that bears an earlier time than those before it counts only if it is within reach. */
+    Optional<StateAt> at(ClusterName cluster, Instant time) {
+        var newest = log.snapshot(cluster, Long.MAX_VALUE);
+        return newest.flatMap(_ -> log.snapshot(cluster, lastEventUpTo(cluster, time)))
+                .flatMap(start -> {
+                    var entries = log.read(cluster, start.sequence() + 1, reach);
+                    return entries.size() < reach || !endsBy(entries, time)
+                            ? Optional.of(Replay.asOf(start, entries.iterator(), time))
+                            : Optional.empty();
+                });
+    }
+
+    /** By bisection, as if times never went back; 0 if there is none. */
+    private long lastEventUpTo(ClusterName cluster, Instant time) {
+        var before = 0L;
+        var after = 1L;
+        while (endsBy(log.read(cluster, after, 1), time)) {
+            before = after;
+            after *= 2;
+        }
+        while (after - before > 1) {
+            var middle = before + (after - before) / 2;
+            if (endsBy(log.read(cluster, middle, 1), time)) {
+                before = middle;
+            } else {
+                after = middle;
+            }
+        }
+        return before;
+    }
+
+    private static boolean endsBy(List<Entry> entries, Instant time) {
+        return !entries.isEmpty() && !entries.getLast().event().at().isAfter(time);
+    }
+}
