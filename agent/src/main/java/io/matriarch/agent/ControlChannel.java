@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.report.ReportDeltas;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,7 +40,9 @@ final class ControlChannel implements AutoCloseable {
     /** What is still to be said; nothing stands for the end. */
     private final BlockingQueue<Optional<FromAgent>> unheard = new ArrayBlockingQueue<>(MOST_UNHEARD);
 
+    private final ReportDeltas deltas = new ReportDeltas();
     private final Thread writer;
+    private volatile boolean sendsDeltas;
 
     ControlChannel(SocketChannel connection, FromAgent.Welcome welcome) {
         this.connection = connection;
@@ -72,12 +75,15 @@ final class ControlChannel implements AutoCloseable {
             if (message.isEmpty()) {
                 continue;
             }
-            if (message.get() instanceof ToAgent.Hello(var version, var orchestrator)) {
+            if (message.get() instanceof ToAgent.Hello(var version, var orchestrator, var deltaFormat)) {
                 if (version != ToAgent.PROTOCOL_VERSION) {
                     reject("protocol version mismatch: the agent has version %d, the orchestrator %d"
                             .formatted(ToAgent.PROTOCOL_VERSION, version));
                     finish();
                     return;
+                }
+                if (deltaFormat.equals(Optional.of(ReportDeltas.FORMAT))) {
+                    sendsDeltas = true;
                 }
                 send(welcome);
                 if (!hello) {
@@ -148,7 +154,8 @@ final class ControlChannel implements AutoCloseable {
     }
 
     private void write(FromAgent message) throws IOException {
-        var bytes = ByteBuffer.wrap((AgentJson.write(message) + "\n").getBytes(StandardCharsets.UTF_8));
+        var line = sendsDeltas ? deltas.write(message, AgentJson::write) : AgentJson.write(message);
+        var bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8));
         while (bytes.hasRemaining()) {
             connection.write(bytes);
         }

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.report.ReportDeltas;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +57,26 @@ class ControlServerTest {
             assertThat(nextInput()).isEqualTo(new Input.Received(1, new ToAgent.RequestReport()));
         }
         assertThat(nextInput()).isEqualTo(new Input.ChannelClosed(1));
+    }
+
+    @Test
+    void sendsDeltasOnlyToAnOrchestratorThatAsksForItsFormat() throws Exception {
+        var report =
+                new FromAgent.Reported(new AgentWorld().attached().settles().report());
+        for (var format : List.of(0, ReportDeltas.FORMAT, ReportDeltas.FORMAT + 1)) {
+            try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
+                var hello = new ToAgent.Hello(1, "a test", Optional.of(format).filter(asked -> asked > 0));
+                channel.write(StandardCharsets.UTF_8.encode(AgentJson.write(hello) + "\n"));
+                assertThat(nextInput()).isInstanceOf(Input.ChannelOpened.class);
+                server.tell(report);
+                server.tell(report);
+
+                var lines = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8));
+                assertThat(List.of(lines.readLine(), lines.readLine())).allMatch(line -> line.startsWith("{"));
+                assertThat(lines.readLine()).startsWith(format == ReportDeltas.FORMAT ? "+" : "{");
+            }
+            assertThat(nextInput()).isInstanceOf(Input.ChannelClosed.class);
+        }
     }
 
     @Test

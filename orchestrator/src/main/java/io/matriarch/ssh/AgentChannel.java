@@ -2,6 +2,7 @@ package io.matriarch.ssh;
 
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.report.ReportDeltas;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
@@ -35,6 +36,7 @@ final class AgentChannel implements AutoCloseable {
     private final Channel channel;
     private final Executor threads;
     private final byte[] chunk = new byte[CHUNK_BYTES];
+    private final ReportDeltas deltas = new ReportDeltas();
     private int position;
     private int limit;
 
@@ -58,7 +60,7 @@ final class AgentChannel implements AutoCloseable {
     Inbound receive() throws InterruptedException {
         try {
             return readLine()
-                    .<Inbound>map(line -> new Inbound.Said(AgentLines.read(line)))
+                    .<Inbound>map(line -> new Inbound.Said(AgentLines.read(line, deltas)))
                     .orElseGet(() -> new Inbound.Ended("the agent closed the channel"));
         } catch (IllegalArgumentException | StreamCorruptedException notOurLanguage) {
             return new Inbound.Ended("the agent sent an invalid message: " + notOurLanguage.getMessage());

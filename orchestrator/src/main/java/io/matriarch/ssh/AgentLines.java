@@ -4,9 +4,10 @@ import io.matriarch.agent.AgentJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.report.ReportDeltas;
 import java.nio.charset.StandardCharsets;
 
-/** The control channel's spelling: one JSON document a line, in UTF-8, at most {@link #LONGEST} bytes. */
+/** The control channel's spelling: one JSON document or {@link ReportDeltas delta} a line, in UTF-8, at most {@link #LONGEST} bytes. */
 final class AgentLines {
 
     /** A line that is longer is no message. */
@@ -29,8 +30,8 @@ final class AgentLines {
      *
      * @throws IllegalArgumentException when it is no message of an agent
      */
-    static FromAgent read(byte[] line) {
-        return AgentJson.read(new String(line, StandardCharsets.UTF_8), FromAgent.class);
+    static FromAgent read(byte[] line, ReportDeltas deltas) {
+        return deltas.read(new String(line, StandardCharsets.UTF_8), json -> AgentJson.read(json, FromAgent.class));
     }
 
     private static byte[] bytes(Object document) {

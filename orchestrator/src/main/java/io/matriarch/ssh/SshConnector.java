@@ -10,6 +10,7 @@ import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.report.ReportDeltas;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.repository.internal.RepositoryHosts;
 import io.matriarch.runtime.Deadline;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -43,7 +45,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     private final Ticker ticker;
     private final SshRoutes routes;
     private final ToAgent.Hello hello = new ToAgent.Hello(
-            ToAgent.PROTOCOL_VERSION, "matriarch " + new RandomIds().next().value());
+            ToAgent.PROTOCOL_VERSION, "matriarch " + new RandomIds().next().value(), Optional.of(ReportDeltas.FORMAT));
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("ssh-", 0).factory());
 

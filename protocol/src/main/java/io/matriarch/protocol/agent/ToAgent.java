@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.job.JobOrders;
+import io.matriarch.protocol.internal.report.ReportDeltas;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
@@ -41,8 +42,19 @@ public sealed interface ToAgent {
      * First word on a new channel; answered by {@link FromAgent.Welcome}.
      *
      * @param orchestrator the name of the process that speaks: its earlier channels end with that
+     * @param reportDeltas the {@link ReportDeltas#FORMAT} that it reads; an agent that does not know it sends whole reports
      */
-    record Hello(int protocolVersion, String orchestrator) implements ToAgent {}
+    record Hello(
+            int protocolVersion,
+            String orchestrator,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> reportDeltas)
+            implements ToAgent {
+
+        /** Asks for whole reports. */
+        public Hello(int protocolVersion, String orchestrator) {
+            this(protocolVersion, orchestrator, Optional.empty());
+        }
+    }
 
     /** Replace the configuration. A leader that has this one brings its server to it again: somebody may have changed that by hand. */
     record Configure(AgentConfig config) implements ToAgent {}

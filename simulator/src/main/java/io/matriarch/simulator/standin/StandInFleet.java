@@ -4,8 +4,10 @@ import io.matriarch.agent.AgentJson;
 import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.report.ReportDeltas;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,10 +94,15 @@ public final class StandInFleet {
      * @return takes each line of the orchestrator
      */
     public Consumer<String> connect(InstanceId instance, Consumer<String> toOrchestrator) {
+        var deltas = new ReportDeltas();
         return line -> {
             var message = AgentJson.read(line, ToAgent.class);
-            thread.execute(
-                    () -> agent(instance).receive(message, answer -> toOrchestrator.accept(AgentJson.write(answer))));
+            // Reports go to the consumer that came with the hello.
+            var sendsDeltas = message instanceof ToAgent.Hello hello
+                    && hello.reportDeltas().equals(Optional.of(ReportDeltas.FORMAT));
+            Consumer<FromAgent> channel = answer -> toOrchestrator.accept(
+                    sendsDeltas ? deltas.write(answer, AgentJson::write) : AgentJson.write(answer));
+            thread.execute(() -> agent(instance).receive(message, channel));
         };
     }
 

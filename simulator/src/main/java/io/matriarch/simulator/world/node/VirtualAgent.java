@@ -277,7 +277,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     /** A message of the peer has reached the host. */
     void hear(Channel channel, ToAgent message) {
         execute(() -> {
-            if (message instanceof ToAgent.Hello(var _, var orchestrator)) {
+            if (message instanceof ToAgent.Hello(var _, var orchestrator, var _)) {
                 greet(channel, orchestrator);
             } else if (channel.orchestrator.isPresent() && channels.contains(channel)) {
                 if (message instanceof ToAgent.Upgrade(var upgrade)) {
