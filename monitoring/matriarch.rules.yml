@@ -298,7 +298,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The certificate of {{ $labels.service }} on {{ $labels.ins }} has expired or is about to"
-          description: "Clients that verify it, and standbys, cannot open new connections after that. Start an orchestrator; see docs/tls.md."
+          description: "Clients that verify it, and standbys, cannot open new connections after that. Start an orchestrator; see docs/security.md#renewal-and-expiry."
 
   - name: haproxy
     rules:

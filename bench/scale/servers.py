@@ -18,7 +18,7 @@ from scale.fleet import REAL, STAND_IN_PORT, Cluster
 
 API = "http://127.0.0.1:7400"
 ETCD_PORT = 2379
-JVM = "-Xmx2g -Xmn256m -XX:TieredStopAtLevel=1"  # as docs/fleet.md recommends for one core
+JVM = "-Xmx2g -Xmn256m -XX:TieredStopAtLevel=1"  # as docs/orchestrators.md#sizing recommends for one core
 
 
 def listens(address: str, port: int) -> bool:

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a healthy leader in durability mode async goes on without etcd (docs/failsafe.md): every other member promises to take no
+ * How a healthy leader in durability mode async goes on without etcd (docs/etcd.md): every other member promises to take no
  * leader key for a while, and the orchestrator carries question and answers. Who counts acknowledgements needs none of it, for there the
  * standbys vouch ({@link Singing}); who shall count them, and has not been able to begin, does.
  */

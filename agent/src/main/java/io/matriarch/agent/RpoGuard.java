@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Makes {@code pg_rpo} a bound in async mode (docs/rpo.md). A primary whose replication lag nears it records that in etcd, so that no
+ * Makes {@code pg_rpo} a bound in async mode (docs/concepts.md). A primary whose replication lag nears it records that in etcd, so that no
  * automatic failover follows; while it cannot, its commits wait for a standby.
  */
 final class RpoGuard {

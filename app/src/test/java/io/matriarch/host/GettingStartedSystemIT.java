@@ -94,7 +94,7 @@ final class GettingStartedSystemIT {
 
     @Test
     void etcdAdmitsOnlyClientsWithACertificate() throws IOException {
-        var commands = ETCDCTL.matcher(Files.readString(ROOT.resolve("docs/hosts.md")));
+        var commands = ETCDCTL.matcher(Files.readString(ROOT.resolve("docs/etcd.md")));
         assertThat(commands.find()).isTrue();
         var get = "etcdctl --command-timeout 3s get /pg/pg-test/leader --print-value-only";
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * What a failover may lose. An asynchronous primary gets further ahead of its best promotable standby than {@code pg_rpo} only once it has
- * recorded that in etcd (docs/rpo.md). So without that record, what it wrote unreported is within {@code pg_rpo} of that standby.
+ * recorded that in etcd (docs/concepts.md). So without that record, what it wrote unreported is within {@code pg_rpo} of that standby.
  */
 public final class LossBound {
 

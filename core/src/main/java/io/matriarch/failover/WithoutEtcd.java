@@ -7,7 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import java.util.Optional;
 
-/** What it means for a decision that a leader goes on without etcd, by the promises of all others (docs/failsafe.md). */
+/** What it means for a decision that a leader goes on without etcd, by the promises of all others (docs/etcd.md). */
 final class WithoutEtcd {
 
     private WithoutEtcd() {}

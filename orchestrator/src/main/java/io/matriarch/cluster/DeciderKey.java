@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster actor's hold on the decider key (docs/without-orchestrator.md): it imports what agents have decided, acquires the key, and stores
+ * The cluster actor's hold on the decider key (docs/orchestrators.md): it imports what agents have decided, acquires the key, and stores
  * each new state in etcd. The lease is renewed only when the actor calls {@link #advance}, so it expires while the actor waits for its
  * journal. Part of the actor: not to be touched from anywhere else. Times are monotonic nanoseconds.
  */

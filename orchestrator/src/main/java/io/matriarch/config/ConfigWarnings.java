@@ -93,7 +93,7 @@ public final class ConfigWarnings {
                         && config.journal().keyFile().isEmpty(),
                 "journal-key",
                 "the PostgreSQL journal has no key file, so its secrets are unencrypted unless it was migrated from an encrypted one",
-                "set matriarch.journal.key-file on every orchestrator; see docs/secrets.md");
+                "set matriarch.journal.key-file on every orchestrator; see docs/security.md#encryption-at-rest");
     }
 
     private static Optional<Warning> when(boolean unsafe, String check, String message, String remedy) {

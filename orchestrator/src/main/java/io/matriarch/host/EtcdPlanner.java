@@ -97,7 +97,7 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
     static Plan install(SurveyedHost host, Plan configuration) {
         var facts = host.facts();
         if (!facts.hasSystemd()) {
-            return refuse(host, "the host does not run systemd", "set etcd up by hand, as docs/hosts.md describes");
+            return refuse(host, "the host does not run systemd", "set etcd up by hand, as docs/etcd.md describes");
         }
         var plan = configuration;
         if (!facts.has("etcd", "package")) {

@@ -20,7 +20,7 @@ final class PlatformsTest {
                 .map(program -> "| %s | %s | %s | %s |\n"
                         .formatted(program.title, program.minimum, program.onDebian12, program.onDebian13));
 
-        assertThat(Files.readString(Path.of("../docs/platforms.md")))
+        assertThat(Files.readString(Path.of("../docs/install.md")))
                 .contains(rows.collect(Collectors.joining("", "---|\n", "\n")));
         assertThat(report(Hosts.ready(host, "version|pgbackrest|pgBackRest 2.0"), "pgbackrest"))
                 .singleElement()

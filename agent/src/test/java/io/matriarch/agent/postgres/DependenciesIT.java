@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** SQL that takes away what Matriarch relies on (docs/dependencies.md). */
+/** SQL that takes away what Matriarch relies on (docs/agent.md#what-matriarch-relies-on). */
 class DependenciesIT {
 
     @Test

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /**
  * A healthy leader goes on without etcd when all others let it, so whoever is asked, knows of no later epoch and has long ceased to lead does
- * promise to take no leader key (docs/failsafe.md). One that says nothing costs everybody the leader.
+ * promise to take no leader key (docs/etcd.md#failsafe-mode). One that says nothing costs everybody the leader.
  */
 final class MembersPromise implements Checker {
 

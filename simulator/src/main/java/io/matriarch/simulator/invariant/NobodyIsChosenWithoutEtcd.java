@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * While etcd answers neither the orchestrator nor the leader, who asks all others to let it go on, no other is chosen: the failover would be
- * stuck for want of the leader key, and the leader stopped for nothing (docs/failsafe.md). An operator may want it all the same, and quorum
+ * stuck for want of the leader key, and the leader stopped for nothing (docs/etcd.md). An operator may want it all the same, and quorum
  * mode needs no promises.
  */
 final class NobodyIsChosenWithoutEtcd implements Checker {
