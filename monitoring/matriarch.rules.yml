@@ -9,6 +9,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} has no primary and accepts no writes"
           description: "Run `matriarch explain {{ $labels.cls }}` to see why no replica was promoted."
+          runbook: "docs/runbook.md#clusterwithoutleader"
 
       - alert: CaExpires
         expr: min(matriarch_ca_not_after_seconds) - time() < 180 * 86400
@@ -16,6 +17,7 @@ groups:
         annotations:
           summary: "The CA expires in {{ $value | humanizeDuration }}, and with it every certificate that it has issued"
           description: "A CA is not renewed. Change it as docs/security.md describes."
+          runbook: "docs/runbook.md#caexpires"
 
       - alert: WebhookFailing
         expr: max by (webhook) (matriarch_webhook_failing_seconds) > 300
@@ -23,6 +25,7 @@ groups:
         annotations:
           summary: "The endpoint of webhook {{ $labels.webhook }} has accepted no event for {{ $value | humanizeDuration }}"
           description: "Its events wait in the journal. The orchestrator's log has the reason."
+          runbook: "docs/runbook.md#webhookfailing"
 
       - alert: FailoverRefused
         expr: increase(matriarch_failover_refusals_total[10m]) > 0
@@ -30,6 +33,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} lost its primary and no replica is eligible for promotion"
           description: "Every replica lags by more than pg_rpo or is excluded from promotion. `matriarch failover {{ $labels.cls }} --force` promotes the most advanced one and accepts the data loss."
+          runbook: "docs/runbook.md#failoverrefused"
 
       - alert: PrimaryLacksWal
         expr: max by (cls, ins) (matriarch_instance_keeps_data) > 0
@@ -37,6 +41,7 @@ groups:
         annotations:
           summary: "{{ $labels.ins }} keeps its data: it has WAL that the primary lacks and that no decision gave up"
           description: "Run `matriarch list {{ $labels.cls }}` for the range, and for the commands that promote or discard that copy."
+          runbook: "docs/runbook.md#primarylackswal"
 
       - alert: OperationOverdue
         expr: max by (cls, kind) (matriarch_operation_overdue) > 0
@@ -45,6 +50,7 @@ groups:
         annotations:
           summary: "An operation of {{ $labels.cls }} ({{ $labels.kind }}) is past its deadline"
           description: "Run `matriarch operations {{ $labels.cls }}` for what it waits for, and for the commands that end it."
+          runbook: "docs/runbook.md#operationoverdue"
 
       - alert: StorageDamaged
         expr: max by (cls, ins) (max_over_time(matriarch_instance_damaged[10m])) > 0
@@ -52,6 +58,7 @@ groups:
         annotations:
           summary: "{{ $labels.ins }} could not read or replay its own WAL"
           description: "`matriarch events {{ $labels.cls }}` has the error. A standby is repaired automatically; check the host's disk."
+          runbook: "docs/runbook.md#storagedamaged"
 
       - alert: LeaderChanged
         expr: increase(matriarch_failovers_total[10m]) > 0
@@ -59,6 +66,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} has failed over"
           description: "Run `matriarch explain {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#leaderchanged"
 
       - alert: ClusterNotWhole
         expr: sum by (cls) (matriarch_instances{state!~"running|streaming|in archive recovery"}) > 0
@@ -67,6 +75,7 @@ groups:
         annotations:
           summary: "{{ $value }} instances of {{ $labels.cls }} are neither primary nor streaming"
           description: "Run `matriarch list {{ $labels.cls }}` and read the STATE and NOTE columns."
+          runbook: "docs/runbook.md#clusternotwhole"
 
       - alert: FailoverWouldFail
         expr: max by (cls) (matriarch_risk_findings{about="failover"}) > 0
@@ -75,6 +84,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} could not fail over automatically now"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#failoverwouldfail"
 
       - alert: SiteLinkBroken
         expr: max by (cls) (matriarch_risk_findings{about="site-link"}) > 0
@@ -83,6 +93,7 @@ groups:
         annotations:
           summary: "No WAL is streamed between {{ $labels.cls }} and its other site"
           description: "Run `matriarch site status {{ $labels.cls }}` for the lag and the reason."
+          runbook: "docs/runbook.md#sitelinkbroken"
 
       - alert: SiteNeedsOperator
         expr: max by (cls) (matriarch_risk_findings{about="site-role"}) > 0
@@ -91,6 +102,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} is fenced, or both sites accept writes, or neither does"
           description: "Run `matriarch risk {{ $labels.cls }}` for which it is."
+          runbook: "docs/runbook.md#siteneedsoperator"
 
       - alert: NoStandbyInOtherZone
         expr: max by (cls) (matriarch_risk_findings{about="zones"}) > 0
@@ -99,6 +111,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} has no synchronous standby outside the primary's zone"
           description: "Commits wait, or are in one zone only. Run `matriarch risk {{ $labels.cls }}`."
+          runbook: "docs/runbook.md#nostandbyinotherzone"
 
       - alert: FailoverWouldBeSlow
         expr: max by (cls) (matriarch_risk_findings{about="successor"}) > 0
@@ -107,6 +120,7 @@ groups:
         annotations:
           summary: "A failover of {{ $labels.cls }} would not restore writes promptly"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#failoverwouldbeslow"
 
       - alert: HostHasCondition
         expr: max by (cls) (matriarch_risk_findings{about="condition"}) > 0
@@ -115,6 +129,7 @@ groups:
         annotations:
           summary: "A login, service or sidecar of {{ $labels.cls }} is failing"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#hosthascondition"
 
       - alert: FailoverWouldLoseSlots
         expr: max by (cls) (matriarch_risk_findings{about="slots"}) > 0
@@ -123,6 +138,7 @@ groups:
         annotations:
           summary: "A failover of {{ $labels.cls }} would lose replication slots"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#failoverwouldloseslots"
 
       - alert: BackupAtRisk
         expr: max by (cls) (matriarch_risk_findings{about="backup"}) > 0
@@ -131,6 +147,7 @@ groups:
         annotations:
           summary: "{{ $labels.cls }} has no recent backup, or its WAL is not archived"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#backupatrisk"
 
       - alert: ArchiveGap
         expr: max by (cls) (matriarch_risk_findings{about="archive-gap"}) > 0
@@ -138,6 +155,7 @@ groups:
         annotations:
           summary: "The WAL archive of {{ $labels.cls }} has a gap"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#archivegap"
 
       - alert: DrillFailed
         expr: max by (cls) (matriarch_risk_findings{about="drill"}) > 0
@@ -145,6 +163,7 @@ groups:
         annotations:
           summary: "The last restore drill of {{ $labels.cls }} failed, or one is overdue"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#drillfailed"
 
       - alert: PagesDamaged
         expr: max by (cls) (matriarch_risk_findings{about="pages"}) > 0
@@ -152,6 +171,7 @@ groups:
         annotations:
           summary: "A member of {{ $labels.cls }} has damaged pages"
           description: "Run `matriarch risk {{ $labels.cls }}` for the reason."
+          runbook: "docs/runbook.md#pagesdamaged"
 
       - alert: OrchestratorDown
         expr: up{job="matriarch"} == 0
@@ -160,6 +180,7 @@ groups:
         annotations:
           summary: "The orchestrator on {{ $labels.instance }} is unreachable"
           description: "PostgreSQL keeps running. While all orchestrators are down the agents fail over, some seconds later, and no certificate is renewed."
+          runbook: "docs/runbook.md#orchestratordown"
 
   - name: postgresql
     rules:
@@ -169,6 +190,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "PostgreSQL instance {{ $labels.ins }} is down on {{ $labels.ip }}"
+          runbook: "docs/runbook.md#postgresdown"
 
       - alert: TargetDown
         expr: up{job="pgsql"} == 0
@@ -176,6 +198,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.ins }}"
+          runbook: "docs/runbook.md#targetdown"
 
       - alert: ReplicaDoesNotStream
         expr: patroni_replica == 1 and patroni_postgres_streaming == 0 unless patroni_postgres_in_archive_recovery == 1
@@ -183,6 +206,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Replica {{ $labels.ins }} is running but not streaming WAL"
+          runbook: "docs/runbook.md#replicadoesnotstream"
 
       - alert: ReplicaBehind
         expr: pg_stat_replication_pg_wal_lsn_diff > 256 * 1024 * 1024
@@ -190,6 +214,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Replication lag of {{ $labels.application_name }} behind {{ $labels.ins }} is {{ $value | humanize1024 }}B (threshold 256 MiB)"
+          runbook: "docs/runbook.md#replicabehind"
 
       - alert: SlotKeepsWal
         expr: pg_replication_slots_pg_wal_lsn_diff > 2 * 1024 * 1024 * 1024
@@ -197,12 +222,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Replication slot {{ $labels.slot_name }} retains {{ $value | humanize1024 }}B of WAL on {{ $labels.ins }} (threshold 2 GiB)"
+          runbook: "docs/runbook.md#slotkeepswal"
 
       - alert: DiskFilling
         expr: matriarch_disk_full_in_seconds < 24 * 3600
         labels: { severity: warning }
         annotations:
           summary: "The {{ $labels.disk }} disk of {{ $labels.ins }} will be full in about {{ $value | humanizeDuration }} (cause: {{ $labels.cause }})"
+          runbook: "docs/runbook.md#diskfilling"
 
       - alert: DiskSpaceLow
         expr: matriarch_disk_full_in_seconds{cause!=""} >= 24 * 3600
@@ -210,6 +237,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Free space is low on the {{ $labels.disk }} disk of {{ $labels.ins }} (cause: {{ $labels.cause }})"
+          runbook: "docs/runbook.md#diskspacelow"
 
       - alert: WritesRefused
         expr: matriarch_disk_writes_refused == 1
@@ -217,6 +245,7 @@ groups:
         annotations:
           summary: "{{ $labels.ins }} refuses writes: its {{ $labels.disk }} disk is almost full (cause: {{ $labels.cause }})"
           description: "Run `matriarch risk {{ $labels.cls }}` for the free space at which writes resume."
+          runbook: "docs/runbook.md#writesrefused"
 
       - alert: TransactionIdWraparound
         expr: max by (cls, datname) (pg_wraparound_xid_age) > 1e9
@@ -225,6 +254,7 @@ groups:
         annotations:
           summary: "The oldest transaction ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
           description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+          runbook: "docs/runbook.md#transactionidwraparound"
 
       - alert: TransactionIdWraparoundImminent
         expr: max by (cls, datname) (pg_wraparound_xid_age) > 1.7e9
@@ -233,6 +263,7 @@ groups:
         annotations:
           summary: "The oldest transaction ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
           description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+          runbook: "docs/runbook.md#transactionidwraparoundimminent"
 
       - alert: MultixactWraparound
         expr: max by (cls, datname) (pg_wraparound_multixact_age) > 1e9
@@ -241,6 +272,7 @@ groups:
         annotations:
           summary: "The oldest multixact ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
           description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+          runbook: "docs/runbook.md#multixactwraparound"
 
       - alert: MultixactWraparoundImminent
         expr: max by (cls, datname) (pg_wraparound_multixact_age) > 1.7e9
@@ -249,6 +281,7 @@ groups:
         annotations:
           summary: "The oldest multixact ID of {{ $labels.datname }} in {{ $labels.cls }} has age {{ $value | humanize }}; writes fail at 2.1G"
           description: "End old transactions and prepared transactions, drop unused replication slots, then VACUUM that database."
+          runbook: "docs/runbook.md#multixactwraparoundimminent"
 
       - alert: ConnectionsNearlyUsedUp
         expr: sum by (cls, ins, ip) (pg_stat_activity_count) > 0.9 * max by (cls, ins, ip) (pg_settings_max_connections)
@@ -256,6 +289,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.ins }} has {{ $value }} connections, over 90% of max_connections"
+          runbook: "docs/runbook.md#connectionsnearlyusedup"
 
       - alert: LongTransaction
         expr: max by (cls, ins, ip, datname) (pg_stat_activity_max_tx_duration{state=~"active|idle in transaction"}) > 3600
@@ -263,6 +297,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A transaction in {{ $labels.datname }} on {{ $labels.ins }} has been open for {{ $value | humanizeDuration }}"
+          runbook: "docs/runbook.md#longtransaction"
 
       - alert: DataDamaged
         expr: pg_stat_database_checksum_failures > 0
@@ -270,6 +305,7 @@ groups:
         annotations:
           summary: "Data checksum failures in {{ $labels.datname }} on {{ $labels.ins }}"
           description: "If this is the primary, run `matriarch switchover {{ $labels.cls }}`. Then run `matriarch reinit {{ $labels.cls }} {{ $labels.ins }}`."
+          runbook: "docs/runbook.md#datadamaged"
 
       - alert: ArchivingFails
         expr: increase(pg_stat_archiver_failed_count[15m]) > 0
@@ -277,6 +313,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "WAL archiving is failing on {{ $labels.ins }}; WAL accumulates in pg_wal"
+          runbook: "docs/runbook.md#archivingfails"
 
   - name: tls
     rules:
@@ -289,6 +326,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.service }} on {{ $labels.ins }} expires in {{ $value | humanizeDuration }}"
           description: "An issued certificate is renewed when half of its validity has passed, if an orchestrator reaches the host and the cluster is not paused with --hands-off. Your own ssl_cert_file is not renewed."
+          runbook: "docs/runbook.md#instancecertificatenotrenewed"
 
       - alert: InstanceCertificateExpires
         expr: >
@@ -299,6 +337,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.service }} on {{ $labels.ins }} has expired or is about to"
           description: "Clients that verify it, and standbys, cannot open new connections after that. Start an orchestrator; see docs/security.md#renewal-and-expiry."
+          runbook: "docs/runbook.md#instancecertificateexpires"
 
   - name: haproxy
     rules:
@@ -308,6 +347,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "HAProxy backend {{ $labels.proxy }} on {{ $labels.ip }} has no healthy servers"
+          runbook: "docs/runbook.md#serviceleadsnowhere"
 
   - name: pgbouncer
     rules:
@@ -317,6 +357,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "PgBouncer ({{ $labels.pooler }}) of {{ $labels.ins }} is down on {{ $labels.ip }}"
+          runbook: "docs/runbook.md#poolerdown"
 
       - alert: ClientsWaitForServers
         expr: max by (cls, ins, ip, database) (pgbouncer_pools_client_maxwait_seconds) > 10
@@ -325,3 +366,4 @@ groups:
         annotations:
           summary: "Clients of {{ $labels.database }} have waited over 10 s for a server connection in PgBouncer on {{ $labels.ins }}"
           description: "The pool is exhausted (see `SHOW POOLS`), or PostgreSQL is unreachable."
+          runbook: "docs/runbook.md#clientswaitforservers"
