@@ -19,6 +19,9 @@ public final class TokenText {
 
     private static final String PREFIX = "mtr_";
     private static final int RANDOM_BYTES = 32;
+    /** What every name matches; {@link #isName} refuses a few more. */
+    public static final String NAME_PATTERN = "[A-Za-z0-9][A-Za-z0-9._@-]{0,62}";
+
     private static final Pattern WHOLE = Pattern.compile(PREFIX + "[0-9a-f]{64}");
     private static final Pattern PART = Pattern.compile(PREFIX + "[0-9a-f]{8,}");
 
@@ -41,7 +44,7 @@ public final class TokenText {
 
     /** Names are shown everywhere, so none may be a token, or pass for a caller that has no named token. */
     public static boolean isName(String text) {
-        return text.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}")
+        return text.matches(NAME_PATTERN)
                 && !PART.matcher(text).find()
                 && !text.equalsIgnoreCase(Caller.ANONYMOUS.name())
                 && !text.equalsIgnoreCase(Caller.CONFIGURED.name());

@@ -9,6 +9,9 @@ import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.story.EventSentences;
 import io.matriarch.text.Amounts;
 import java.time.Instant;
@@ -16,20 +19,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A decision of the policy for people and programs.
+ * A decision of the failover policy.
  *
- * @param sequence of the event that records it; absent for a forecast
+ * @param sequence the event that records it; absent for a forecast
  * @param agent the instance whose agent decided; absent if an orchestrator did
- * @param action {@code none}, {@code wait}, {@code refuse}, {@code restart}, {@code detach}, {@code promote} or {@code switch-over}
- * @param inputsRecorded whether it can be run again with other settings
+ * @param code why it waits or refuses, as a stable word
+ * @param inputsRecorded whether {@code what_if} can repeat it
  */
+@Schema("Decision")
 @JsonNaming(SnakeCaseStrategy.class)
 public record DecisionReport(
         Optional<Long> sequence,
         Instant at,
-        Optional<String> agent,
-        String action,
-        Optional<String> target,
+        @Is(InstanceId.class) Optional<String> agent,
+        @OneOf(constantsOf = Ruling.Action.class) String action,
+        @Is(InstanceId.class) Optional<String> target,
         Optional<String> code,
         String headline,
         String reason,
@@ -39,23 +43,27 @@ public record DecisionReport(
         boolean inputsRecorded) {
 
     /**
-     * One observation.
+     * An observation, and its age at the decision.
      *
      * @param ageSeconds how long before the decision it was reported; for the leader key and a silent agent, how long that had been so
      */
+    @Schema("Fact")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Fact(String text, double ageSeconds) {}
 
     /**
      * The verdict on one instance.
      *
-     * @param verdict {@code chosen}, {@code eligible} or {@code rejected}
      * @param reportAgeSeconds how old its last report was
      */
+    @Schema("Candidate")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Candidate(
-            String instance,
+            @Is(InstanceId.class) String instance,
+
+            @OneOf(constantsOf = CandidateVerdict.Verdict.class)
             String verdict,
+
             String reason,
             Optional<String> lsn,
             Optional<Integer> timeline,

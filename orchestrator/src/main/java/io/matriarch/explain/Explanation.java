@@ -2,6 +2,11 @@ package io.matriarch.explain;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +18,10 @@ import java.util.Optional;
  * @param whyNoFailover set for a failure after which no other instance has become primary
  * @param notes what the record does not tell, and what to do next
  */
+@Schema("Explanation")
 @JsonNaming(SnakeCaseStrategy.class)
 public record Explanation(
-        String cluster,
+        @Is(ClusterName.class) String cluster,
         Optional<Incident> incident,
         Optional<Trigger> trigger,
         Optional<String> whyNoFailover,
@@ -26,7 +32,8 @@ public record Explanation(
         List<String> notes,
         Optional<WhatIf> whatIf) {
 
-    /** The first event, and what was observed then. */
+    /** The first event of an incident. */
+    @Schema("Trigger")
     public record Trigger(long sequence, Instant at, String text, List<DecisionReport.Fact> evidence) {}
 
     /**
@@ -35,19 +42,40 @@ public record Explanation(
      * @param offsetSeconds since the incident began
      * @param outage whether it counts towards the outage
      */
+    @Schema("Phase")
     @JsonNaming(SnakeCaseStrategy.class)
-    public record Phase(String name, String description, double offsetSeconds, double seconds, boolean outage) {}
+    public record Phase(
+            @OneOf({
+                "detect",
+                "wait",
+                "fence",
+                "confirm",
+                "refused",
+                "restart",
+                "detach",
+                "promote",
+                "first-write",
+                "checkpoint",
+                "stop"
+            })
+            String name,
+
+            String description,
+            double offsetSeconds,
+            double seconds,
+            boolean outage) {}
 
     /**
      * WAL that an instance discarded in order to rejoin.
      *
-     * @param transactions how many were committed in it; absent if the agent could not tell
-     * @param listed the first of them
-     * @param command prints its records on {@code instance}'s host
+     * @param transactions number of committed transactions; absent if the agent could not tell
+     * @param listed the first ten
+     * @param command a pg_waldump command that prints its records on that host
      */
+    @Schema("QuarantinedWal")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Quarantined(
-            String instance,
+            @Is(InstanceId.class) String instance,
             String directory,
             int timeline,
             Optional<String> fromLsn,
@@ -58,9 +86,11 @@ public record Explanation(
             Optional<String> command) {}
 
     /** A commit record; {@code xid} is 0 for COMMIT PREPARED. */
+    @Schema("Transaction")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Transaction(long xid, String lsn, Instant committedAt) {}
 
     /** An event as a sentence. */
+    @Schema("EventLine")
     public record Line(long sequence, Instant at, String type, String text) {}
 }

@@ -8,7 +8,10 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +20,16 @@ import java.util.Optional;
 /**
  * What {@code switchover} or {@code failover} would do now.
  *
- * @param accepted false if the command would be refused; {@code decision} then has the code and the reason
+ * @param accepted false if it would be refused; {@code decision} then has the code and the reason
  * @param decision in quorum mode, the one that would follow once the reachable standbys have detached
  */
+@Schema("Preview")
 public record Preview(
-        String cluster, Optional<String> primary, boolean accepted, DecisionReport decision, List<String> warnings) {
+        @Is(ClusterName.class) String cluster,
+        @Is(InstanceId.class) Optional<String> primary,
+        boolean accepted,
+        DecisionReport decision,
+        List<String> warnings) {
 
     /** Decides {@code command} as the actor of {@code view} would, and records nothing. */
     public static Preview of(ClusterView view, ClusterCommand command, Instant now) {

@@ -5,6 +5,10 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.explain.internal.SiteSummary;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,21 +16,23 @@ import java.util.Optional;
 /**
  * What would happen if the primary's host were lost now.
  *
- * @param level {@code ok}, {@code warning}, {@code critical}, or {@code unknown} while the cluster is not observed
+ * @param level {@code unknown} while the cluster is not observed
  * @param successor absent if there would be no automatic failover, or if that cannot be told now
  * @param ties other eligible standbys within 64 kB of the successor, which may as well be promoted
+ * @param outageSeconds an estimate
  * @param lossBytes what the successor lacks now
  * @param lossAtMostBytes absent where nothing bounds the loss
  * @param findings the most severe first
- * @param candidates left out in the list of all clusters
+ * @param candidates empty in the list of all clusters
  */
+@Schema("Risk")
 @JsonNaming(SnakeCaseStrategy.class)
 public record Risk(
-        String cluster,
-        String level,
-        Optional<String> primary,
-        Optional<String> successor,
-        List<String> ties,
+        @Is(ClusterName.class) String cluster,
+        @OneOf({"ok", "warning", "critical", "unknown"}) String level,
+        @Is(InstanceId.class) Optional<String> primary,
+        @Is(InstanceId.class) Optional<String> successor,
+        @Is(InstanceId.class) List<String> ties,
         Optional<Double> outageSeconds,
         Optional<Long> lossBytes,
         Optional<Long> lossAtMostBytes,
@@ -71,14 +77,22 @@ public record Risk(
     /**
      * The last drill that passed.
      *
-     * @param restoreSeconds to copy the backup and replay its WAL
+     * @param at when the last drill that passed has ended
+     * @param restoreSeconds to copy the backup and replay the WAL
      */
+    @Schema("Proof")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Proof(
             Instant at, double ageSeconds, String backup, long bytes, long walBytes, double restoreSeconds) {}
 
-    /** @param severity {@code critical} if it prevents an automatic failover or the writes after it, else {@code warning} */
-    public record Finding(String code, String severity, String message) {
+    /**
+     * A condition that would prevent or impair a failover or a restore.
+     *
+     * @param severity {@code critical} if it prevents an automatic failover or the writes after it, else {@code warning}
+     */
+    @Schema("Finding")
+    public record Finding(
+            String code, @OneOf({"critical", "warning"}) String severity, String message) {
 
         static Finding critical(String code, String message) {
             return new Finding(code, "critical", message);

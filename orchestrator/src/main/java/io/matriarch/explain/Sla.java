@@ -3,6 +3,9 @@ package io.matriarch.explain;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -12,14 +15,17 @@ import java.util.Optional;
 /**
  * Write availability in a period, and its incidents against {@code pg_rto} and {@code pg_rpo}.
  *
- * @param availabilityPercent counts confirmed outages, planned or not; absent for an empty period
+ * @param since not before the bootstrap
+ * @param availabilityPercent counts confirmed outages, planned or not. Absent for an empty period
  * @param unconfirmedSeconds in which only the contact with the primary's agent was lost; not counted
  * @param rtoBreaches incidents with a confirmed outage above their {@code pg_rto}
  * @param rpoUnknown incidents, other than restores, of which the record cannot tell whether they kept their {@code pg_rpo}
+ * @param incidents oldest first
  */
+@Schema("Sla")
 @JsonNaming(SnakeCaseStrategy.class)
 public record Sla(
-        String cluster,
+        @Is(ClusterName.class) String cluster,
         Instant since,
         Instant until,
         long rtoSeconds,

@@ -2,34 +2,42 @@ package io.matriarch.explain;
 
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The decisions of an incident, made again by the production policy on their recorded inputs with other settings.
+ * The decisions of an incident, repeated on their recorded inputs with other settings.
  *
- * @param result {@code same}, {@code different} or {@code unanswerable}
  * @param notes what else the change would have affected, which the record cannot show
  */
-public record WhatIf(List<String> changes, String result, String summary, List<Rerun> decisions, List<String> notes) {
+@Schema("WhatIf")
+public record WhatIf(
+        List<String> changes,
+        @OneOf({"same", "different", "unanswerable"}) String result,
+        String summary,
+        List<Rerun> decisions,
+        List<String> notes) {
 
     private static final String SAME = "same";
     private static final String DIFFERENT = "different";
     private static final String UNANSWERABLE = "unanswerable";
 
     /**
-     * One decision.
+     * One decision, repeated with other settings.
      *
      * @param result {@code different} if the action or the promoted instance differs
-     * @param recorded the headline of what was decided
+     * @param recorded headline of the recorded decision
      * @param decision what would have been decided; absent if unanswerable
      * @param reason why it is unanswerable
      */
+    @Schema("Rerun")
     public record Rerun(
             long sequence,
-            String result,
+            @OneOf({SAME, DIFFERENT, UNANSWERABLE}) String result,
             String recorded,
             Optional<DecisionReport> decision,
             Optional<String> reason) {}

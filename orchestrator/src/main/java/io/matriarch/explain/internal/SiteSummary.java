@@ -3,18 +3,26 @@ package io.matriarch.explain.internal;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.cluster.internal.site.SiteStatus;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.protocol.internal.site.SiteRole;
 import java.util.Optional;
 
 /**
- * A cluster's own view of its pair, for {@code risk}.
+ * A cluster's own view of its pair of sites.
  *
- * @param refusal why it would not take part in a planned switch now
+ * @param lagBytes WAL that the standby site has not replayed
+ * @param lagSeconds age of the last commit that it has replayed
+ * @param refusal why this cluster would refuse a planned switch now
  */
+@Schema("SiteSummary")
 @JsonNaming(SnakeCaseStrategy.class)
 public record SiteSummary(
-        String role,
+        @OneOf(constantsOf = SiteRole.class) String role,
         long generation,
-        String peer,
+        @Is(ClusterName.class) String peer,
         boolean streaming,
         Optional<Long> lagBytes,
         Optional<Double> lagSeconds,

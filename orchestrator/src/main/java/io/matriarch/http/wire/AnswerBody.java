@@ -4,25 +4,30 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.http.wire.internal.EventFields;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * What came of a command that was accepted.
+ * The result of an accepted command.
  *
- * @param operation what was begun and will end by an event with this id; absent when the command is done already
- * @param sequence the number of the cluster's last event after the command
- * @param events what the command has put into the journal
- * @param warning what the caller might expect and does not get
+ * @param operation ID of the started operation, repeated in the event that ends it; absent if the command has already completed
+ * @param sequence sequence number of the cluster's latest event after the command
+ * @param events events that the command added to the journal
+ * @param warning present if etcd does not have a pause yet, so that agents may still fail over by themselves
  */
+@Schema("Answer")
 public record AnswerBody(
         Optional<String> operation,
-        long sequence,
-        List<JsonNode> events,
+        @Range(min = 0) long sequence,
+        @Is(EventFields.class) List<JsonNode> events,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning) {
 
     public AnswerBody {

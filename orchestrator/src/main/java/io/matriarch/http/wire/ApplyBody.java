@@ -3,21 +3,28 @@ package io.matriarch.http.wire;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What applying an inventory comes to.
+ * The plan or the result of applying an inventory.
  *
- * @param dryRun nothing was done
- * @param changes whether anything is, or would be, changed
+ * @param dryRun if true, nothing was changed
+ * @param changes whether the plan contains changes
  * @param steps in the order in which they are done
- * @param notices what was read and kept and is worth a word
+ * @param notices remarks on the inventory that are not errors
  * @param clusters every cluster of the file; with {@code answer} unless this is a dry run or another part has the cluster
- * @param continueAfter the {@code after} of the next request, if clusters remain to be applied
+ * @param continueAfter present if clusters remain to be applied: repeat the request with this as {@code after}
  */
+@Schema("ApplyAnswer")
 public record ApplyBody(
         String file,
         boolean dryRun,
@@ -65,12 +72,30 @@ public record ApplyBody(
                 .toList();
     }
 
-    /**
-     * One step of the plan.
-     *
-     * @param kind register-cluster, add-instance, change-settings, change-passwords, repair, drop, promote, restart, drift, change-instance, change-own-settings, keep-undeclared, unchanged
-     */
-    public record Step(String cluster, String kind, boolean changes, String sentence) {
+    /** One step of the plan. */
+    @Schema("ApplyStep")
+    public record Step(
+            @Is(ClusterName.class) String cluster,
+
+            @OneOf({
+                "register-cluster",
+                "add-instance",
+                "change-settings",
+                "change-passwords",
+                "repair",
+                "drop",
+                "restart",
+                "drift",
+                "promote",
+                "change-instance",
+                "change-own-settings",
+                "keep-undeclared",
+                "unchanged"
+            })
+            String kind,
+
+            boolean changes,
+            String sentence) {
 
         public static Step of(PlanStep step) {
             var kind = switch (step) {
@@ -91,16 +116,16 @@ public record ApplyBody(
     }
 
     /**
-     * Something that people should hear of although nothing is wrong.
+     * A remark on the inventory that is not an error.
      *
-     * @param kind not-acted-on-yet, of-another-module, unknown, adjusted
-     * @param line from 1; 0 when unknown
-     * @param suggestion the known key that an unknown one resembles
+     * @param line line number, starting at 1; 0 if unknown
+     * @param suggestion the known key that is closest to an unknown key
      */
+    @Schema("ApplyNotice")
     public record Notice(
-            String kind,
+            @OneOf(constantsOf = InventoryNotice.Kind.class) String kind,
             String path,
-            int line,
+            @Range(min = 0) int line,
             String sentence,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> suggestion) {
 
@@ -115,10 +140,11 @@ public record ApplyBody(
         }
     }
 
-    /** A cluster that the file declares, and what came of the command to it. */
+    /** A cluster of the inventory, and the answer to its command. */
+    @Schema("AppliedCluster")
     public record Cluster(
-            String name,
-            List<String> instances,
+            @Is(ClusterName.class) String name,
+            @Is(InstanceId.class) List<String> instances,
             Optional<AnswerBody> answer,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Durability> durability) {
 
@@ -132,12 +158,9 @@ public record ApplyBody(
         }
     }
 
-    /**
-     * What a failover of a cluster may cost, as declared.
-     *
-     * @param mode quorum or async
-     */
-    public record Durability(String mode, long rpoBytes, long rtoSeconds) {
+    /** What a failover of a cluster may cost, as declared. */
+    @Schema("Durability")
+    public record Durability(@OneOf({"quorum", "async"}) String mode, long rpoBytes, long rtoSeconds) {
 
         public static Durability of(ClusterSettings settings) {
             return new Durability(

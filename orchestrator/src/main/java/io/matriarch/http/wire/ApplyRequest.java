@@ -3,20 +3,26 @@ package io.matriarch.http.wire;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * An inventory to converge on. Holds passwords: never printed.
+ * An inventory to apply.
  *
- * @param file what the sender calls it, for messages
- * @param text the YAML
- * @param dryRun only say what would be done; no when absent
- * @param files texts of the files that it names ({@code baseline}), by those names
- * @param strict refuse an inventory with an unknown key; no when absent
- * @param after lets the server apply a part of the clusters: only those whose names sort after this, the empty string at first
- * @param secrets values of its lookups and {@code !vault} values, by their text in the inventory
+ * <p>Holds passwords: never printed.
+ *
+ * @param file file name to use in messages
+ * @param text the inventory in YAML
+ * @param dryRun return the plan without changing anything
+ * @param files contents of the files that the inventory refers to, such as database baselines, by name
+ * @param strict reject an inventory that contains an unknown key
+ * @param after for a large inventory: validate all of it, but apply only the clusters whose names sort after this, for about 30 s. Send
+ *     the empty string first, then the {@code continueAfter} of each answer
+ * @param secrets values of the inventory's env and file lookups and {@code !vault} values, by their text in the inventory. The server
+ *     resolves none itself
  */
+@Schema("ApplyRequest")
 public record ApplyRequest(
         @JsonProperty(required = true) String file,
         @JsonProperty(required = true) String text,

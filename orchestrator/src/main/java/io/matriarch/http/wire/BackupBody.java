@@ -6,7 +6,11 @@ import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,19 +19,20 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * A backup in a repository.
+ * A backup in a repository, and the instance that reported it.
  *
- * @param instance on whose node it was found; the leader's, where the repository is a bucket
- * @param type {@code full}, {@code diff} or {@code incr}
- * @param bytes of the database
- * @param storedBytes what it has added to the repository
- * @param walStart from where WAL is needed to restore it
- * @param walStop the earliest state that can be restored from it
+ * @param instance on whose host it was found; the primary if the repository is a bucket
+ * @param label pgBackRest backup label
+ * @param bytes size of the database
+ * @param storedBytes size added to the repository
+ * @param walStart start of the WAL needed to restore the backup
+ * @param walStop earliest point that can be restored from the backup
  */
+@Schema("Backup")
 public record BackupBody(
-        String instance,
+        @Is(InstanceId.class) String instance,
         String label,
-        String type,
+        @OneOf(constantsOf = BackupType.class) String type,
         @JsonProperty("started_at") Instant startedAt,
         @JsonProperty("ended_at") Instant endedAt,
         long bytes,

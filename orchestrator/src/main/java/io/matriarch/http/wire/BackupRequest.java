@@ -1,10 +1,15 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.protocol.spec.BackupType;
 import java.util.Optional;
 
 /**
- * Asks for a backup.
+ * A backup to take.
  *
- * @param type {@code full}, {@code diff} or {@code incr}; the latter when absent
+ * @param type backup type: full, differential or incremental (default: {@code incr})
  */
-public record BackupRequest(Optional<String> type) {}
+@Schema("BackupRequest")
+public record BackupRequest(
+        @OneOf(constantsOf = BackupType.class) Optional<String> type) {}

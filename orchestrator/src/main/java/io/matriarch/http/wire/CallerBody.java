@@ -1,7 +1,11 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -9,14 +13,16 @@ import java.util.Optional;
 /**
  * Who the caller is and what it may do.
  *
+ * @param name the token's name, {@code config-token}, or {@code anonymous} where no token is required
  * @param clusters absent for all clusters
  * @param tokenRequired whether the server denies requests without a token
- * @param operations method and path as in the OpenAPI document, such as {@code POST /v1/clusters/{name}/pause}
+ * @param operations what the caller may request for its clusters, such as {@code POST /v1/clusters/{name}/pause}
  */
+@Schema("Caller")
 public record CallerBody(
         String name,
-        String role,
-        Optional<List<String>> clusters,
+        @Is(ApiRole.class) String role,
+        @Is(ClusterName.class) @Range(min = 1) Optional<List<String>> clusters,
         Optional<Instant> expires,
         boolean tokenRequired,
         List<String> operations) {

@@ -3,29 +3,37 @@ package io.matriarch.http.wire;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A cluster in a few words, and its instances as they are now.
+ * A cluster and the current state of its instances.
  *
- * @param sequence the number of the last event behind it
- * @param lifecycle {@code managed}, {@code leaving} or {@code removed}
- * @param operations what was begun and has not ended
- * @param standstill why nothing is done although the leader is suspected
- * @param rows what was observed; changes without an event
- * @param contents what came of the declared roles and databases; observed, too
+ * @param sequence sequence number of the latest event; also the ETag
+ * @param paused whether automatic failover is suspended
+ * @param standstill why failover is blocked although the primary is suspected of failure
+ * @param operations operations in progress
+ * @param rows observed state of the instances; can change without an event
+ * @param contents result of applying the declared roles, databases, privileges and access rules
  */
+@Schema("Cluster")
 public record ClusterBody(
-        String name,
-        long sequence,
-        String lifecycle,
+        @Is(ClusterName.class) String name,
+        @Range(min = 0) long sequence,
+        @OneOf(constantsOf = Lifecycle.class) String lifecycle,
         boolean paused,
-        long epoch,
-        Optional<String> leader,
-        Optional<Integer> timeline,
+        @Range(min = 0) long epoch,
+        @Is(InstanceId.class) Optional<String> leader,
+        @Range(min = 1) Optional<Integer> timeline,
         Optional<Instant> leaderSince,
         Optional<Instant> suspectedSince,
         Optional<StandstillBody> standstill,
@@ -82,6 +90,7 @@ public record ClusterBody(
         return Words.kebab(constant);
     }
 
-    /** Why nothing is done, with a stable word and a sentence. */
+    /** Why failover is blocked, as a stable code and a sentence. */
+    @Schema("Standstill")
     public record StandstillBody(String code, String sentence, Instant since) {}
 }

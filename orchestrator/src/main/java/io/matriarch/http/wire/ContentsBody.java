@@ -4,17 +4,20 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /**
- * What came of the declared roles, databases, privileges and rules of access.
+ * The result of applying the declared roles, databases, privileges and access rules.
  *
- * @param pending the leader, as long as it has not been brought to what is declared now: all but access comes to the others from there
- * @param shortfalls what could not be done, on any instance
+ * @param pending the primary, until it has applied the current declaration
+ * @param shortfalls objects that could not be applied, on any instance; they are retried periodically
  */
-public record ContentsBody(List<String> pending, List<ShortfallBody> shortfalls) {
+@Schema("Contents")
+public record ContentsBody(@Is(InstanceId.class) List<String> pending, List<ShortfallBody> shortfalls) {
 
     public ContentsBody {
         pending = List.copyOf(pending);
@@ -22,11 +25,12 @@ public record ContentsBody(List<String> pending, List<ShortfallBody> shortfalls)
     }
 
     /**
-     * One thing that is not as declared; it is tried again from time to time.
+     * An object that is not as declared.
      *
-     * @param wantsSoftware whether the host lacks the software: it comes by itself once that is installed
+     * @param wantsSoftware required software is missing on the host; the object is applied once it is installed
      */
-    public record ShortfallBody(String instance, String sentence, boolean wantsSoftware) {}
+    @Schema("Shortfall")
+    public record ShortfallBody(@Is(InstanceId.class) String instance, String sentence, boolean wantsSoftware) {}
 
     static ContentsBody of(ClusterView view) {
         var shortfalls = new ArrayList<ShortfallBody>();

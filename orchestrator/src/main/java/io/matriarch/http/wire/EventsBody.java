@@ -1,14 +1,23 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.http.wire.internal.EventFields;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 
 /**
- * A stretch of a cluster's journal.
+ * A page of a cluster's journal.
  *
- * @param next the sequence number to ask for next
+ * @param next sequence number to request next
  */
-public record EventsBody(String cluster, List<JsonNode> events, long next) {
+@Schema("Events")
+public record EventsBody(
+        @Is(ClusterName.class) String cluster,
+        @Is(EventFields.class) List<JsonNode> events,
+        @Range(min = 1) long next) {
 
     public EventsBody {
         events = List.copyOf(events);

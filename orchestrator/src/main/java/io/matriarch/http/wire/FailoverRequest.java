@@ -1,11 +1,15 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
 /**
- * The body of a request of that name.
+ * The options of a failover.
  *
- * @param candidate who shall lead; the best when absent
- * @param force also when more than {@code pg_rpo} bytes may be lost; no when absent
+ * @param candidate replica to promote (default: the most advanced eligible replica)
+ * @param force promote even if replication lag exceeds pg_rpo. The old primary is still fenced first
  */
-public record FailoverRequest(Optional<String> candidate, Optional<Boolean> force) {}
+@Schema("FailoverRequest")
+public record FailoverRequest(@Is(InstanceId.class) Optional<String> candidate, Optional<Boolean> force) {}

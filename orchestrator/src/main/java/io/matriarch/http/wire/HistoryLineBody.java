@@ -2,6 +2,7 @@ package io.matriarch.http.wire;
 
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.story.EventNarrator;
 import java.time.Instant;
 import java.util.Optional;
@@ -9,9 +10,11 @@ import java.util.Optional;
 /**
  * An event as the sentence that {@code matriarch events} prints.
  *
- * @param operation the operation that it belongs to
- * @param requested by whom and why, if a command caused it
+ * @param text for people; the wording may change
+ * @param operation ID of the operation that the event belongs to
+ * @param requested by whom and why, if a command caused the event
  */
+@Schema("HistoryLine")
 public record HistoryLineBody(
         long sequence, Instant at, String type, String text, Optional<String> operation, Optional<String> requested) {
 

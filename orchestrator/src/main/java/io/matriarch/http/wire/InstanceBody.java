@@ -5,17 +5,23 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What an instance reports of its parameters and of users' replication slots.
+ * What an instance reports of its parameters and replication slots.
  *
- * @param reported false if there is no report; the empty lists then say nothing
+ * @param reported false if the instance has sent no report; its lists are then empty
+ * @param pendingRestart parameters that take effect after a restart
+ * @param slots replication slots other than those of members
+ * @param slotWarnings slots that were lost in a promotion, or that retain WAL for no consumer
  */
+@Schema("InstanceDetails")
 public record InstanceBody(
-        String instance,
+        @Is(InstanceId.class) String instance,
         boolean reported,
         @JsonProperty("pending_restart") List<PendingParameter> pendingRestart,
         List<Slot> slots,
@@ -27,10 +33,15 @@ public record InstanceBody(
         slotWarnings = List.copyOf(slotWarnings);
     }
 
-    /** @param value the one in force until the restart */
+    /** @param value the value in force until the restart */
+    @Schema("PendingParameter")
     public record PendingParameter(String parameter, String value) {}
 
-    /** @param ready on a standby, whether the slot's consumer could continue there */
+    /**
+     * @param ready on a standby, whether the slot's consumer could continue there
+     * @param reason why it is not ready
+     */
+    @Schema("Slot")
     public record Slot(String name, boolean ready, Optional<String> reason) {}
 
     public static List<InstanceBody> all(ClusterView view) {

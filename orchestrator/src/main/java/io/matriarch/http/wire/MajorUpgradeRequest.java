@@ -1,20 +1,30 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.http.wire.internal.RequestLimits;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
 /**
  * The body of a major upgrade.
  *
  * @param to the major version
- * @param fallback the standby to keep on the old version; chosen when absent
- * @param noFallback keep none
+ * @param fallback the standby to keep on the old version; chosen automatically if absent
+ * @param noFallback keep no standby on the old version
  * @param dryRun end after the rehearsal
  * @param dropSlots accept the loss of the replication slots that cannot carry over
  */
+@Schema("MajorUpgradeRequest")
 public record MajorUpgradeRequest(
+        @Range(min = RequestLimits.LOWEST_TARGET_VERSION, max = RequestLimits.HIGHEST_TARGET_VERSION)
         int to,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> fallback,
+
+        @Is(InstanceId.class) @JsonInclude(JsonInclude.Include.NON_ABSENT)
+        Optional<String> fallback,
+
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> noFallback,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dryRun,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropSlots) {}

@@ -1,6 +1,13 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
-/** @param at when to start it; see {@link DueTimes} */
+/**
+ * The options of a minor upgrade.
+ *
+ * @param at when to start: a time with a UTC offset, or a delay such as {@code +90min}
+ * @param dryRun answer with the events that would be recorded, and record nothing
+ */
+@Schema("MinorUpgradeRequest")
 public record MinorUpgradeRequest(Optional<String> at, Optional<Boolean> dryRun) {}

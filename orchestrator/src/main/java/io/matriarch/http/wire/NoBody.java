@@ -1,4 +1,7 @@
 package io.matriarch.http.wire;
 
-/** The body of a request that needs none: nothing at all, or an empty object. */
+import io.matriarch.protocol.internal.schema.Schema;
+
+/** No body, or an empty object. */
+@Schema("Nothing")
 public record NoBody() {}

@@ -6,19 +6,44 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.Removal;
 import io.matriarch.protocol.cluster.Rollout;
+import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.RestartScope;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Something that was begun and will end.
+ * An operation in progress.
  *
- * @param kind one of the words of the schema {@code Operation} in openapi.json
- * @param instance who shall lead, from whom standbys are taken away, or who is worked on
+ * @param instance the instance that is promoted, fenced or worked on
  */
-public record OperationBody(String id, String kind, Optional<String> instance, Instant startedAt) {
+@Schema("Operation")
+public record OperationBody(
+        String id,
+
+        @OneOf(
+                value = {
+                    "bootstrap",
+                    "failover",
+                    "switchover",
+                    "remove-cluster",
+                    "adoption",
+                    "release",
+                    "revocation",
+                    "rolling-restart",
+                    "minor-upgrade",
+                    "major-upgrade",
+                    "major-upgrade-unconfirmed"
+                },
+                constantsOf = TaskKind.class)
+        String kind,
+
+        @Is(InstanceId.class) Optional<String> instance,
+        Instant startedAt) {
 
     static OperationBody of(LeadershipChange change) {
         var kind = switch (change) {

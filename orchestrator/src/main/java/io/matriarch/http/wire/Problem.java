@@ -1,20 +1,25 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What went wrong, as RFC 9457 has it; its media type is {@code application/problem+json}.
+ * RFC 9457 problem details.
  *
- * @param type {@code urn:matriarch:problem:} and the code
+ * <p>Its media type is {@code application/problem+json}.
+ *
+ * @param type {@code urn:matriarch:problem:} followed by the code
  * @param status the HTTP status
- * @param detail a sentence for people about this one occurrence
- * @param instance the path that was asked for
- * @param code a stable word for programs
- * @param errors everything that is wrong with the input, when it is the input
+ * @param detail human-readable explanation
+ * @param instance request path
+ * @param code stable, machine-readable error code
+ * @param errors all validation errors in the input
  * @see <a href="https://www.rfc-editor.org/rfc/rfc9457">RFC 9457</a>
  */
+@Schema("Problem")
 public record Problem(
         String type,
         String title,
@@ -31,16 +36,21 @@ public record Problem(
     }
 
     /**
-     * One thing that is wrong with the input.
+     * One validation error.
      *
-     * @param file the inventory file, when it is in one
-     * @param line in the file, from 1, when a single one is at fault
-     * @param path where in the input
-     * @param value what is there, when it may be shown
-     * @param rule what would be right
+     * @param file the inventory file, if the error is in one
+     * @param line line number in the file, starting at 1
+     * @param path location in the input
+     * @param value the invalid value, if it may be shown
+     * @param rule the rule that it breaks
      */
+    @Schema("Violation")
     public record Violation(
-            Optional<String> file, Optional<Integer> line, String path, Optional<String> value, String rule) {
+            Optional<String> file,
+            @Range(min = 1) Optional<Integer> line,
+            String path,
+            Optional<String> value,
+            String rule) {
 
         /** The rule that is broken at {@code path}, for a value that need not or may not be shown. */
         public static Violation of(String path, String rule) {

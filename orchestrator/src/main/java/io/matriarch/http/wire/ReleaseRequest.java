@@ -1,6 +1,13 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
-/** Both are false when absent. */
+/**
+ * The options of a release; both are false by default.
+ *
+ * @param toPatroni restore, start and resume the Patroni that the cluster was adopted from
+ * @param dryRun only examine the hosts
+ */
+@Schema("ReleaseRequest")
 public record ReleaseRequest(Optional<Boolean> toPatroni, Optional<Boolean> dryRun) {}

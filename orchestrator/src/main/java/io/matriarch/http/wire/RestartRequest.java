@@ -1,15 +1,24 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
 /**
  * A restart of one instance, or a rolling restart of all.
  *
- * @param pending only where a parameter change waits for a restart
- * @param at when to start it; see {@link DueTimes}
+ * @param instance instance to restart; required unless {@code rolling} is true
+ * @param rolling restart the standbys one at a time, then the primary after a switchover
+ * @param pending only instances with a pending restart. If there is none, the answer has no events
+ * @param at when to start: a time with a UTC offset, or a delay such as {@code +90min}
+ * @param dryRun answer with the events that would be recorded, and record nothing
  */
+@Schema("RestartRequest")
+@Range(min = 1)
 public record RestartRequest(
-        Optional<String> instance,
+        @Is(InstanceId.class) Optional<String> instance,
         Optional<Boolean> rolling,
         Optional<Boolean> pending,
         Optional<String> at,

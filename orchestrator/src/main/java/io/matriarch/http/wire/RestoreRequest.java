@@ -1,22 +1,28 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
 /**
- * Asks for data of another time.
+ * A point-in-time recovery.
  *
- * @param to {@code time}, {@code lsn}, {@code xid}, {@code name}, {@code immediate} (as early as the backup allows) or {@code latest} (as
- *     late as the archive allows)
- * @param target the time, such as {@code 2026-01-02T03:04:05Z}, the position, the transaction or the restore point; none for the last two
- * @param backup the label of the backup to begin with; chosen by the target when absent
- * @param timeline by whose history to go; when absent, the one that was live at the target time, or else the current one
- * @param exclusive whether to stop just before the time, the position or the transaction; no when absent
- * @param instance where; who has the backups when absent, first of all the leader
+ * @param to kind of recovery target. {@code immediate} stops as soon as the backup is consistent; {@code latest} recovers to the end of
+ *     the WAL archive
+ * @param target timestamp with time zone, LSN, transaction ID or restore point name; omit for {@code immediate} and {@code latest}
+ * @param backup label of the backup to restore (default: the latest before the target)
+ * @param timeline recovery target timeline (default: the one that was live at the target time, else the current one)
+ * @param exclusive stop just before the target time, LSN or transaction (default: false)
+ * @param instance instance to restore on (default: one that has backups, preferably the primary)
  */
+@Schema("RestoreRequest")
 public record RestoreRequest(
+        @OneOf({"time", "lsn", "xid", "name", "immediate", "latest"})
         String to,
+
         Optional<String> target,
         Optional<String> backup,
-        Optional<Integer> timeline,
+        @Range(min = 1) Optional<Integer> timeline,
         Optional<Boolean> exclusive,
         Optional<String> instance) {}

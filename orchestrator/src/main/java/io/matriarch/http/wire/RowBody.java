@@ -4,30 +4,42 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.ServerVersion;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * One instance as it is now.
+ * Current state of an instance.
  *
- * @param role {@code leader}, {@code replica}, or {@code standby_leader} of a standby cluster
- * @param lagBytes how far a replica is behind the leader
- * @param note progress or what is wrong, for people
- * @param advice lasting limits of its host, with their remedy
- * @param version of the running server
- * @param installedVersion what it would run after a restart
+ * @param host IP address of the host
+ * @param port PostgreSQL port
+ * @param role {@code standby_leader} is the leader of a standby cluster
+ * @param state {@code running} for a healthy primary, {@code streaming} for a healthy replica; otherwise {@code connecting},
+ *     {@code cloning}, {@code starting}, {@code unreachable} and so on
+ * @param lagBytes replication lag in bytes
+ * @param epoch highest epoch that the instance has accepted
+ * @param note human-readable progress or problem
+ * @param advice persistent limitations of the host, each with its remedy
+ * @param version version of the running server, such as {@code 17.9}
+ * @param installedVersion version that it would run after a restart
  */
+@Schema("Row")
 public record RowBody(
-        String cluster,
-        String instance,
+        @Is(ClusterName.class) String cluster,
+        @Is(InstanceId.class) String instance,
         String host,
         int port,
-        String role,
+        @OneOf({"leader", "replica", "standby_leader"}) String role,
         String state,
         Optional<Integer> timeline,
-        @JsonProperty("lag_bytes") Optional<Long> lagBytes,
-        long epoch,
+        @Range(min = 0) @JsonProperty("lag_bytes") Optional<Long> lagBytes,
+        @Range(min = 0) long epoch,
         Optional<String> note,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> advice,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> version,

@@ -1,8 +1,20 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
-/** @param at when to start it; see {@link DueTimes} */
+/**
+ * A switchover to schedule.
+ *
+ * @param at when to start: a time with a UTC offset, or a delay such as {@code +90min}
+ * @param candidate replica to promote (default: the most advanced eligible replica at that time)
+ * @param dryRun answer with the events that would be recorded, and record nothing
+ */
+@Schema("ScheduledSwitchoverRequest")
 public record ScheduledSwitchoverRequest(
-        @JsonProperty(required = true) String at, Optional<String> candidate, Optional<Boolean> dryRun) {}
+        @JsonProperty(required = true) String at,
+        @Is(InstanceId.class) Optional<String> candidate,
+        Optional<Boolean> dryRun) {}

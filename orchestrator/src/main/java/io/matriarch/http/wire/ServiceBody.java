@@ -5,6 +5,8 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.service.Routing;
 import io.matriarch.service.ServiceMembers;
@@ -12,23 +14,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A service of a cluster, and where it leads now.
+ * An HAProxy port on every host, and the instances it routes to.
  *
- * @param port on every node
- * @param destinationPort on the members
- * @param check what the members are asked
- * @param leadsTo who gets new connections now; empty when nobody can serve
- * @param members all that take part
- * @param backups those of them that serve only when no other can
+ * @param service {@code <cluster>-<suffix>}, such as pg-test-primary
+ * @param port port that clients connect to, on any host
+ * @param destinationPort port on the members that connections are routed to
+ * @param check health check path on the members' agents
+ * @param leadsTo instances that currently receive new connections; empty if none can serve
+ * @param members all members of the service
+ * @param backups members that are used only when no other member is available
  */
+@Schema("Service")
 public record ServiceBody(
         String service,
         int port,
         @JsonProperty("destination_port") int destinationPort,
         String check,
-        @JsonProperty("leads_to") List<String> leadsTo,
-        List<String> members,
-        List<String> backups) {
+        @Is(InstanceId.class) @JsonProperty("leads_to") List<String> leadsTo,
+        @Is(InstanceId.class) List<String> members,
+        @Is(InstanceId.class) List<String> backups) {
 
     public ServiceBody {
         leadsTo = List.copyOf(leadsTo);

@@ -1,6 +1,19 @@
 package io.matriarch.http.wire;
 
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 
-/** The state of a cluster after the event with number {@code sequence}; 0 before the first. */
-public record StateBody(String cluster, long sequence, ClusterState state) {}
+/**
+ * The state of a cluster after one of its events.
+ *
+ * @param sequence sequence number of the last replayed event; 0 if there is none
+ * @param state the replayed state
+ */
+@Schema("State")
+public record StateBody(
+        @Is(ClusterName.class) String cluster,
+        @Range(min = 0) long sequence,
+        ClusterState state) {}

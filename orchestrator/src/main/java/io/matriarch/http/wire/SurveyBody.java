@@ -1,5 +1,8 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 
 /**
@@ -8,4 +11,5 @@ import java.util.List;
  * @param inventory YAML, without passwords
  * @param notes what does not carry over, and what would keep the cluster from being adopted now
  */
-public record SurveyBody(String cluster, String inventory, List<String> notes) {}
+@Schema("Survey")
+public record SurveyBody(@Is(ClusterName.class) String cluster, String inventory, List<String> notes) {}

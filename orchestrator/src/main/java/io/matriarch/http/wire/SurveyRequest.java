@@ -1,15 +1,17 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Running servers to write an inventory for.
  *
- * @param hosts their IP addresses
- * @param port PostgreSQL's; 5432 when absent
- * @param name for the cluster; Patroni's scope when absent
+ * @param hosts IP addresses or names of all servers
+ * @param port PostgreSQL's port; 5432 by default
+ * @param name cluster name; Patroni's scope by default
  */
+@Schema("SurveyRequest")
 public record SurveyRequest(
         @JsonProperty(required = true) List<String> hosts, Optional<Integer> port, Optional<String> name) {}

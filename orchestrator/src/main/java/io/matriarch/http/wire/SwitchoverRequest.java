@@ -1,10 +1,14 @@
 package io.matriarch.http.wire;
 
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
 /**
- * The body of a request of that name.
+ * The options of a switchover.
  *
- * @param candidate who shall lead; the best when absent
+ * @param candidate replica to promote (default: the most advanced eligible replica)
  */
-public record SwitchoverRequest(Optional<String> candidate) {}
+@Schema("SwitchoverRequest")
+public record SwitchoverRequest(@Is(InstanceId.class) Optional<String> candidate) {}

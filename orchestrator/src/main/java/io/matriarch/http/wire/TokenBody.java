@@ -1,6 +1,12 @@
 package io.matriarch.http.wire;
 
 import io.matriarch.persistence.token.StoredToken;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -10,14 +16,14 @@ import java.util.Optional;
  * A named token.
  *
  * @param clusters absent for all clusters
- * @param state active, expired or revoked
- * @param token its text, only in the response that creates it
+ * @param token the token itself; only in the response that creates it
  */
+@Schema("Token")
 public record TokenBody(
         String name,
-        String role,
-        Optional<List<String>> clusters,
-        String state,
+        @Is(ApiRole.class) String role,
+        @Is(ClusterName.class) @Range(min = 1) Optional<List<String>> clusters,
+        @OneOf(constantsOf = StoredToken.State.class) String state,
         Instant created,
         String createdBy,
         Instant expires,

@@ -1,18 +1,32 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.access.TokenText;
+import io.matriarch.http.wire.internal.RequestLimits;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Default;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Matches;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A token to create.
  *
- * @param role viewer when absent
- * @param clusters all when absent
- * @param expiresInSeconds 90 days when absent
+ * @param name recorded as the caller
+ * @param clusters leave it out for all clusters
+ * @param expiresInSeconds default: 90 days
  */
+@Schema("TokenRequest")
 public record TokenRequest(
-        @JsonProperty(required = true) String name,
-        Optional<String> role,
-        Optional<List<String>> clusters,
+        @Matches(TokenText.NAME_PATTERN) @JsonProperty(required = true)
+        String name,
+
+        @Is(ApiRole.class) @Default("viewer") Optional<String> role,
+        @Is(ClusterName.class) @Range(min = 1) Optional<List<String>> clusters,
+
+        @Range(min = 1, max = RequestLimits.LONGEST_TOKEN_SECONDS) @Default("" + RequestLimits.USUAL_TOKEN_SECONDS)
         Optional<Long> expiresInSeconds) {}

@@ -2,15 +2,24 @@ package io.matriarch.http.wire;
 
 import io.matriarch.persistence.audit.Verification;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.List;
 
 /**
- * Whether the state that the cluster lives by is the one that its journal tells.
+ * Whether a cluster's live state equals the replay of its journal.
  *
  * @param sequence the number of the event after which both were compared
- * @param differences none when it holds
+ * @param holds whether the live state matches the replayed state
+ * @param differences empty if they match
  */
-public record VerificationBody(String cluster, long sequence, boolean holds, List<Difference> differences) {
+@Schema("Verification")
+public record VerificationBody(
+        @Is(ClusterName.class) String cluster,
+        @Range(min = 0) long sequence,
+        boolean holds,
+        List<Difference> differences) {
 
     public VerificationBody {
         differences = List.copyOf(differences);
@@ -31,10 +40,11 @@ public record VerificationBody(String cluster, long sequence, boolean holds, Lis
     /**
      * One part in which the two states differ.
      *
-     * @param path a JSON pointer into the state
+     * @param path a JSON pointer
      * @param live as JSON; empty when the part is absent
      * @param replayed as JSON; empty when the part is absent
      */
+    @Schema("Difference")
     public record Difference(String path, String live, String replayed) {
         static Difference of(Verification.Difference difference) {
             return new Difference(difference.path(), difference.live(), difference.replayed());

@@ -1,9 +1,11 @@
 package io.matriarch.protocol.access;
 
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /** What a caller of the API may do. Each role includes those before it. */
+@Schema("Role")
 public enum ApiRole {
     /** Reads state, events and metrics. */
     VIEWER,

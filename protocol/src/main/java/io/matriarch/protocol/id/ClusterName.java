@@ -3,16 +3,22 @@ package io.matriarch.protocol.id;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.internal.schema.Matches;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.regex.Pattern;
 
 /**
- * The top-level namespace of everything a cluster owns: a domain name without a dot.
+ * Cluster name: 1 to 63 characters of a-z, A-Z, 0-9 and -, not starting or ending with -.
  *
- * @param value 1 to 63 characters of {@code [a-zA-Z0-9-]}, no hyphen at either end
+ * <p>The top-level namespace of everything a cluster owns: a domain name without a dot.
  */
+@Schema("ClusterName")
+@Matches(ClusterName.PATTERN)
 public record ClusterName(@JsonValue String value) implements Comparable<ClusterName> {
 
-    private static final Pattern RULE = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
+    static final String PATTERN = "[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?";
+
+    private static final Pattern RULE = Pattern.compile(PATTERN);
 
     /** The rule in words, for error messages. */
     public static final String RULE_IN_WORDS =

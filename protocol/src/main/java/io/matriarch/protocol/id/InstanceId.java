@@ -3,17 +3,25 @@ package io.matriarch.protocol.id;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.Require;
+import io.matriarch.protocol.internal.schema.Matches;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.regex.Pattern;
 
 /**
- * One PostgreSQL server: {@code ${cluster}-${seq}}. By default also the host name of its node.
+ * Instance name: {@code <cluster>-<seq>}.
+ *
+ * <p>One PostgreSQL server. By default also the host name of its node.
  *
  * @param cluster the cluster it belongs to
  * @param seq from 0 to {@value #MOST_SEQ}, unique in the cluster
  */
+@Schema("InstanceId")
+@Matches("[a-zA-Z0-9-]+-(" + InstanceId.SEQ_PATTERN + ")")
 public record InstanceId(ClusterName cluster, int seq) implements Comparable<InstanceId> {
 
-    private static final Pattern SEQ = Pattern.compile("0|[1-9][0-9]{0,8}");
+    static final String SEQ_PATTERN = "0|[1-9][0-9]{0,8}";
+
+    private static final Pattern SEQ = Pattern.compile(SEQ_PATTERN);
 
     /** What has more digits is no name that {@link #parse} reads back. */
     public static final int MOST_SEQ = 999_999_999;

@@ -4,8 +4,12 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.job.JobOperation;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.job.SideJob;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import java.time.Instant;
@@ -20,11 +24,12 @@ import java.util.stream.Stream;
  * @param at the time of its data
  * @param connection a libpq URI without user and database
  */
+@Schema("Branch")
 @JsonNaming(SnakeCaseStrategy.class)
 public record BranchBody(
         String id,
-        String cluster,
-        String instance,
+        @Is(ClusterName.class) String cluster,
+        @Is(InstanceId.class) String instance,
         String phase,
         Instant at,
         String host,

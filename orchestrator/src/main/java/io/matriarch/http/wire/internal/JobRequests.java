@@ -1,6 +1,11 @@
 package io.matriarch.http.wire.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Range;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.util.Optional;
 
 /** The bodies that start a check, a drill or a branch. */
@@ -8,24 +13,39 @@ public final class JobRequests {
 
     private JobRequests() {}
 
-    /** @param instance all members if absent */
+    /**
+     * @param instance all members if absent
+     * @param dryRun answer with the plan, and start nothing
+     */
+    @Schema("CheckRequest")
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    public record Check(Optional<String> instance, Optional<Boolean> dryRun) {}
+    public record Check(@Is(InstanceId.class) Optional<String> instance, Optional<Boolean> dryRun) {}
 
-    /** @param backup {@code newest} or {@code oldest} */
+    /** @param dryRun answer with the plan, and start nothing */
+    @Schema("DrillRequest")
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Drill(
-            Optional<String> instance,
-            Optional<String> backup,
-            Optional<Integer> repository,
+            @Is(InstanceId.class) Optional<String> instance,
+            @OneOf({"newest", "oldest"}) Optional<String> backup,
+            @Range(min = 1, max = 2) Optional<Integer> repository,
             Optional<Boolean> dryRun) {}
 
-    /** @param at a time with its zone, or an age; the present if absent */
+    /**
+     * @param at a time with its zone, or an age such as 10m. The present if absent
+     * @param ttlSeconds default: 4 hours
+     * @param dryRun answer with the plan, and start nothing
+     */
+    @Schema("BranchRequest")
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Branch(
-            Optional<String> instance,
+            @Is(InstanceId.class) Optional<String> instance,
             Optional<String> at,
+
+            @Range(min = 1, max = RequestLimits.LONGEST_BRANCH_SECONDS)
             Optional<Long> ttlSeconds,
+
+            @Range(min = RequestLimits.LOWEST_BRANCH_PORT, max = RequestLimits.HIGHEST_PORT)
             Optional<Integer> port,
+
             Optional<Boolean> dryRun) {}
 }

@@ -6,19 +6,31 @@ import io.matriarch.explain.internal.OperationRequests;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The operations that run (docs/operations.md). */
+/** The operations in progress. */
+@Schema("RunningOperations")
 public record OperationsBody(List<Running> operations) {
 
-    /** The schema {@code RunningOperation} of openapi.json. */
+    /**
+     * An operation in progress, and the commands that end it.
+     *
+     * @param since when the phase began
+     * @param ageSeconds since its request, or else since the phase began
+     * @param requestedBy the caller; absent if Matriarch started it
+     * @param atDeadline what happens then
+     * @param exits each would be accepted now
+     */
+    @Schema("RunningOperation")
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Running(
-            String cluster,
+            @Is(ClusterName.class) String cluster,
             String id,
             String kind,
             String description,
@@ -72,6 +84,7 @@ public record OperationsBody(List<Running> operations) {
      *
      * @param abort its request, if it is an abort
      */
+    @Schema("OperationExit")
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Exit(String command, String loses, Optional<AbortRequest> abort) {}
 }

@@ -3,6 +3,9 @@ package io.matriarch.http.wire.internal;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.http.wire.BackupBody;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.recovery.internal.RestorableRange;
 import io.matriarch.recovery.internal.RestorePlanner;
 import java.time.Instant;
@@ -17,20 +20,33 @@ import java.util.Optional;
  * @param backups oldest first, unusable ones included
  * @param problems the hosts and repositories that could not be read
  */
+@Schema("Recovery")
 public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String> problems) {
 
-    /** @param instance a host that can read it */
+    /**
+     * @param repository repo1, repo2, or former-HASH for one that is no longer declared
+     * @param instance a host that can read it
+     */
+    @Schema("RestorableRange")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Range(
-            Instant from, Instant until, int timeline, int majorVersion, String repository, String instance) {}
+            Instant from,
+            Instant until,
+            int timeline,
+            int majorVersion,
+            String repository,
+            @Is(InstanceId.class) String instance) {}
 
     /**
      * A backup.
      *
+     * @param repository repo1, repo2, or former-HASH for one that is no longer declared
      * @param problem why it is unusable
      * @param gapFrom the missing WAL file at which recovery from it ends, although the archive has later ones
      * @param copiedFrom the instance whose files it has
+     * @param whyNoStandby why the primary was copied although a standby is declared
      */
+    @Schema("StoredBackup")
     @JsonNaming(SnakeCaseStrategy.class)
     public record Stored(
             BackupBody backup,
@@ -39,7 +55,7 @@ public record RecoveryBody(List<Range> ranges, List<Stored> backups, List<String
             int majorVersion,
             Optional<String> problem,
             Optional<String> gapFrom,
-            Optional<String> copiedFrom,
+            @Is(InstanceId.class) Optional<String> copiedFrom,
             Optional<String> whyNoStandby) {}
 
     public static RecoveryBody of(RestorePlanner planner) {

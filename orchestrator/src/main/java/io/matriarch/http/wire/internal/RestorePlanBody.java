@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestoreEstimate;
@@ -14,14 +18,16 @@ import java.util.List;
  * What a restore would do.
  *
  * @param instance where it would run, and the primary afterwards
- * @param discards for people
- * @param estimatedFrom for people
+ * @param repository repo1, repo2, or former-HASH for one that is no longer declared
+ * @param estimatedFrom the basis of {@code expected_seconds}, in words
+ * @param discards what the restore discards, as a sentence
  */
+@Schema("RestorePlan")
 @JsonNaming(SnakeCaseStrategy.class)
 public record RestorePlanBody(
-        String cluster,
+        @Is(ClusterName.class) String cluster,
         String target,
-        String instance,
+        @Is(InstanceId.class) String instance,
         String repository,
         String backup,
         int timeline,

@@ -5,9 +5,14 @@ import io.matriarch.cluster.LiveInputs;
 import io.matriarch.cluster.internal.site.SiteStatus;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.internal.site.SiteToken;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,14 +20,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One cluster of a pair: the schema {@code Site} of openapi.json. */
+/**
+ * One cluster of a pair of sites.
+ *
+ * @param sequence of the cluster's last event
+ * @param generation grows with every change of direction
+ * @param peerPrimary address of a primary that answers at the other site
+ * @param bothChecked whether {@code refusals} and {@code plan} include the peer: it belongs to this installation, and the caller may see
+ *     it
+ * @param lagBytes WAL that the standby site has not replayed
+ * @param lagSeconds age of the last commit that it has replayed
+ * @param token of the demoted site
+ * @param switchAccepted whether a planned switch would be accepted now
+ * @param refusals why not
+ * @param plan what a switch changes, and what it does not carry over
+ * @param problems why the leader cannot log in to hosts of the other site
+ */
+@Schema("Site")
 public record SiteBody(
-        String cluster,
+        @Is(ClusterName.class) String cluster,
         long sequence,
-        String role,
+        @OneOf(constantsOf = SiteRole.class) String role,
         long generation,
-        String peer,
-        Optional<String> peerRole,
+        @Is(ClusterName.class) String peer,
+        @OneOf(constantsOf = SiteRole.class) Optional<String> peerRole,
         Optional<String> peerPrimary,
         boolean bothChecked,
         boolean streaming,
@@ -34,7 +55,8 @@ public record SiteBody(
         List<String> plan,
         List<String> problems) {
 
-    /** The schema {@code Sites}. */
+    /** The clusters that have another site. */
+    @Schema("Sites")
     public record All(List<SiteBody> sites) {
 
         public static All of(List<ClusterView> visible) {
