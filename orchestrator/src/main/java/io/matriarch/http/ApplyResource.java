@@ -51,6 +51,15 @@ import java.util.stream.Stream;
 /** Converging on an inventory: read it whole or refuse it whole, plan, command each cluster. */
 final class ApplyResource {
 
+    private static final Parameter MOVE_ETCD = Parameter.query(
+            "moveEtcd",
+            boolean.class,
+            "Move running clusters to the declared etcd if it is another etcd cluster than theirs.");
+    private static final String EXAMPLE = """
+            {"file": "inventory.yml",
+             "text": "all: { children: { pg-test: { hosts: { 10.0.0.1: { pg_seq: 1, pg_role: primary }, 10.0.0.2: { pg_seq: 2, pg_role: replica } }, vars: { pg_cluster: pg-test } } } }",
+             "dryRun": false}""";
+
     /** An inventory of the largest size is longer as JSON: line ends, quotes and tabs take two bytes there. */
     private static final long LARGEST_BODY = 2L * YamlReader.LARGEST_BYTES + (64 << 10);
 
@@ -89,13 +98,19 @@ final class ApplyResource {
     }
 
     List<Route> routes() {
-        return List.of(new Route(HttpMethods.POST, "/v1/apply", LARGEST_BODY, this::apply).checkingScope());
+        return List.of(new Route(HttpMethods.POST, "/v1/apply", LARGEST_BODY, this::apply)
+                .checkingScope()
+                .as(Contract.of("Create or update clusters from an inventory.")
+                        .taking(MOVE_ETCD)
+                        .reading(ApplyRequest.class, EXAMPLE, "At most 8 MiB of UTF-8.")
+                        .returning(Reply.json(200, ApplyBody.class, "Dry run, or nothing to change."))
+                        .returning(Reply.json(202, ApplyBody.class, "The changes are in progress."))));
     }
 
     private CompletionStage<HttpResponse> apply(Call call) {
-        var request = Bodies.read(call.allowing("moveEtcd"), ApplyRequest.class);
+        var request = Bodies.read(call.allowing(), ApplyRequest.class);
         var dryRun = request.dryRun().orElse(false);
-        var moveEtcd = call.flag("moveEtcd");
+        var moveEtcd = call.flag(MOVE_ETCD);
         var by = call.attribution();
         var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
         var after = request.after().orElse("");

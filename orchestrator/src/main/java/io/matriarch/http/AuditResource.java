@@ -16,6 +16,14 @@ import java.util.concurrent.CompletionStage;
 /** What a cluster was, by its journal alone, and whether that is what it lives by now. */
 final class AuditResource {
 
+    private static final Parameter AT = Parameter.query(
+                    "at",
+                    long.class,
+                    "Event sequence number or ISO 8601 time to replay to (default: the latest event).")
+            .atLeast(0)
+            .or(Instant.class)
+            .suchAs(2);
+
     private final ClusterGateway gateway;
     private final Journal journal;
 
@@ -26,16 +34,24 @@ final class AuditResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/clusters/{name}/state", this::state),
-                Route.get("/v1/clusters/{name}/verify", this::verify));
+                Route.get("/v1/clusters/{name}/state", this::state)
+                        .as(Contract.of("Replay the journal and get the cluster state at a given event or time.")
+                                .taking(AT)
+                                .returning(StateBody.class, "The replayed state.")
+                                .withoutTimeout()),
+                Route.get("/v1/clusters/{name}/verify", this::verify)
+                        .as(Contract.of("Compare the live state with the replayed state.")
+                                .returning(
+                                        VerificationBody.class,
+                                        "The result of comparing both states at the same sequence number.")));
     }
 
     private CompletionStage<HttpResponse> state(Call call) {
-        var cluster = call.allowing("at").cluster();
-        var at = call.parameter("at").orElse(Long.toString(Long.MAX_VALUE));
+        var cluster = call.allowing().cluster();
+        var at = call.parameter(AT).orElse(Long.toString(Long.MAX_VALUE));
         var moment = at.matches("[0-9]+") ? null : time(at);
         var state = moment == null
-                ? journal.at(cluster, Call.number("at", at, 0, Long.MAX_VALUE))
+                ? journal.at(cluster, Call.number(AT.name(), at, 0, Long.MAX_VALUE))
                 : journal.at(cluster, moment);
         return journal.requireKnown(cluster)
                 .thenCombine(
@@ -49,7 +65,7 @@ final class AuditResource {
             return Instant.parse(at);
         } catch (DateTimeParseException neither) {
             throw Call.invalidParameter(
-                    "at", at, "expected a sequence number, or an ISO 8601 time such as 2026-01-31T12:00:00Z");
+                    AT.name(), at, "expected a sequence number, or an ISO 8601 time such as 2026-01-31T12:00:00Z");
         }
     }
 

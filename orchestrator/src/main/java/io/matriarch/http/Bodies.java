@@ -40,6 +40,9 @@ final class Bodies {
      * @throws Rejection when it is not JSON, or not what {@code type} wants
      */
     static <T> T read(Call call, Class<T> type) {
+        if (!type.equals(call.contract().body().type())) {
+            throw new IllegalStateException("the contract of %s does not read %s".formatted(call.path(), type));
+        }
         try {
             var body = parsed(call.body().isEmpty() ? EMPTY_OBJECT : call.body().toArrayUnsafe(), type);
             if (body == null) {

@@ -10,7 +10,11 @@ import java.util.concurrent.CompletionStage;
 record CaResource(ApiTls tls) {
 
     List<Route> routes() {
-        return List.of(Route.get("/v1/ca", this::get).checkingScope());
+        return List.of(Route.get("/v1/ca", this::get)
+                .checkingScope()
+                .as(Contract.of("Get the root certificates that clients need to verify instances and the API.")
+                        .returning(CaBody.class, "The CA.")
+                        .failingWith(Fault.NO_SUCH_RESOURCE)));
     }
 
     private CompletionStage<HttpResponse> get(Call call) {

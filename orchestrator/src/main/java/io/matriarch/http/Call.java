@@ -24,14 +24,12 @@ import java.util.SortedMap;
 /**
  * A request that has found its route.
  *
+ * @param contract of its route
  * @param captures the path's variables by name
  * @param body whole, and no larger than the route allows
  * @param login whose caller has the role that the route requires
  */
-record Call(HttpRequest request, SortedMap<String, String> captures, ByteString body, Login login) {
-
-    /** The query parameter that every request but a GET may have. */
-    private static final String REASON = "reason";
+record Call(HttpRequest request, Contract contract, SortedMap<String, String> captures, ByteString body, Login login) {
 
     Caller caller() {
         return login.caller();
@@ -43,11 +41,11 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
      * @throws Rejection when the reason is invalid
      */
     Attribution attribution() {
-        var reason = parameter(REASON).map(text -> {
+        var reason = parameter(Parameters.REASON).map(text -> {
             try {
                 return TokenText.redacted(Attribution.checkedReason(text));
             } catch (IllegalArgumentException invalid) {
-                throw invalidParameter(REASON, Shown.of(text), String.valueOf(invalid.getMessage()));
+                throw invalidParameter(Parameters.REASON.name(), Shown.of(text), String.valueOf(invalid.getMessage()));
             }
         });
         return new Attribution(caller().name(), address(request), reason);
@@ -103,14 +101,24 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
     }
 
     /**
-     * Says which query parameters this call may have.
+     * Allows the query parameters of its contract, and a reason unless it is a GET.
      *
      * @throws Rejection when it has others
      */
-    Call allowing(String... names) {
-        var allowed = new ArrayList<>(List.of(names));
+    Call allowing() {
+        return allowingOnly(contract.parameters().toArray(Parameter[]::new));
+    }
+
+    /** The same with a part of those parameters. */
+    Call allowingOnly(Parameter... parameters) {
+        var allowed = new ArrayList<String>();
+        for (var parameter : parameters) {
+            if (parameter.place() == Parameter.Place.QUERY) {
+                allowed.add(parameter.name());
+            }
+        }
         if (!request.method().equals(HttpMethods.GET)) {
-            allowed.add(REASON);
+            allowed.add(Parameters.REASON.name());
         }
         for (var given : query()) {
             if (!allowed.contains(given.first())) {
@@ -125,16 +133,21 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
         return this;
     }
 
-    Optional<String> parameter(String name) {
+    Optional<String> parameter(Parameter parameter) {
         return query().stream()
-                .filter(pair -> pair.first().equals(name))
+                .filter(pair -> pair.first().equals(parameter.name()))
                 .map(pair -> pair.second())
                 .findFirst();
     }
 
-    /** The number in a parameter, or {@code absent} when it is not given. */
-    long number(String name, long least, long most, long absent) {
-        return parameter(name).map(value -> number(name, value, least, most)).orElse(absent);
+    /** The number in a parameter, within its limits; when it is not given, its default or else 0. */
+    long number(Parameter parameter) {
+        long least = parameter.least().orElse(Long.MIN_VALUE);
+        long most = parameter.most().orElse(Long.MAX_VALUE);
+        return parameter(parameter)
+                .map(value -> number(parameter.name(), value, least, most))
+                .or(parameter::usual)
+                .orElse(0L);
     }
 
     /** The number in {@code value}, which was given as {@code name}. */
@@ -150,12 +163,12 @@ record Call(HttpRequest request, SortedMap<String, String> captures, ByteString 
         throw invalidParameter(name, value, "expected an integer from %d to %d".formatted(least, most));
     }
 
-    boolean flag(String name) {
-        return parameter(name)
+    boolean flag(Parameter parameter) {
+        return parameter(parameter)
                 .map(value -> switch (value) {
                     case "true" -> true;
                     case "false" -> false;
-                    default -> throw invalidParameter(name, value, "expected true or false");
+                    default -> throw invalidParameter(parameter.name(), value, "expected true or false");
                 })
                 .orElse(false);
     }

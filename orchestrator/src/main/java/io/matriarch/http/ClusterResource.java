@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /** Clusters as they are now. The {@code ETag} is the number of the last event: what was only observed does not change it. */
 final class ClusterResource {
 
+    private static final Parameter IF_NONE_MATCH = Parameter.header("If-None-Match", String.class, "");
+    private static final Parameter ETAG = Parameter.header("ETag", String.class, "\"<sequence>\"");
+
     private final ClusterGateway gateway;
 
     ClusterResource(ClusterGateway gateway) {
@@ -22,10 +25,25 @@ final class ClusterResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/clusters", this::list).checkingScope(),
-                Route.get("/v1/clusters/{name}", this::show),
-                Route.get("/v1/clusters/{name}/services", this::services),
-                Route.get("/v1/clusters/{name}/backups", this::backups));
+                Route.get("/v1/clusters", this::list)
+                        .checkingScope()
+                        .as(Contract.of("List clusters.")
+                                .returning(Reply.list(ClusterBody.class, "The clusters, ordered by name."))),
+                Route.get("/v1/clusters/{name}", this::show)
+                        .as(Contract.of("Get a cluster.")
+                                .taking(IF_NONE_MATCH)
+                                .returning(Reply.json(200, ClusterBody.class, "The current state.")
+                                        .withHeaders(ETAG))
+                                .returning(Reply.empty(
+                                        304,
+                                        "No new events; the observed state of instances may still have changed."))),
+                Route.get("/v1/clusters/{name}/services", this::services)
+                        .as(Contract.of("List the services of a cluster and the instances they route to.")
+                                .returning(
+                                        Reply.list(ServiceBody.class, "The services, in the order of the inventory."))),
+                Route.get("/v1/clusters/{name}/backups", this::backups)
+                        .as(Contract.of("List the backups that the agents report.")
+                                .returning(Reply.list(BackupBody.class, "The backups, oldest first."))));
     }
 
     private CompletionStage<HttpResponse> list(Call call) {
@@ -63,11 +81,11 @@ final class ClusterResource {
 
     private static HttpResponse answer(Call call, ClusterView view) {
         var etag = etag(view);
-        var known = call.header("If-None-Match")
+        var known = call.header(IF_NONE_MATCH.name())
                 .filter(header -> names(header, etag))
                 .isPresent();
         var response = known ? HttpResponse.create().withStatus(304) : Answers.json(200, ClusterBody.of(view));
-        return Answers.with(response, "ETag", etag);
+        return Answers.with(response, ETAG.name(), etag);
     }
 
     private static String etag(ClusterView view) {

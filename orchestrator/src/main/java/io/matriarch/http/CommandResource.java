@@ -39,20 +39,37 @@ final class CommandResource {
 
     List<Route> routes(Placements placements) {
         return List.of(
-                ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover)),
-                ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover)),
-                ofOperators("/v1/clusters/{name}/pause", carryOut(CommandResource::pause)),
-                ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume()))),
-                ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup)),
-                Route.post("/v1/clusters/{name}/instances", call -> place(call, placements)),
+                ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover))
+                        .as(Contract.command("Switch the primary role to a replica. Requires a healthy primary.")
+                                .reading(SwitchoverRequest.class, "{\"candidate\":\"pg-test-2\"}")),
+                ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover))
+                        .as(Contract.command("Promote a replica when the primary is unavailable.")
+                                .reading(FailoverRequest.class, "{\"candidate\":\"pg-test-2\",\"force\":false}")),
+                ofOperators("/v1/clusters/{name}/pause", carryOut(CommandResource::pause))
+                        .as(Contract.command("Suspend automatic failover.").reading(PauseRequest.class, "{}")),
+                ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume())))
+                        .as(Contract.command("Resume automatic failover.")),
+                ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup))
+                        .as(Contract.command("Take a backup of the primary.")
+                                .reading(BackupRequest.class, "{\"type\":\"full\"}")),
+                Route.post("/v1/clusters/{name}/instances", call -> place(call, placements))
+                        .as(Contract.command("Add an instance.")
+                                .reading(
+                                        AddInstanceRequest.class,
+                                        "{\"seq\":3,\"address\":\"10.0.0.3\",\"role\":\"replica\"}")),
                 ofOperators(
-                        "/v1/clusters/{name}/instances/{id}/restart",
-                        carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance())))),
+                                "/v1/clusters/{name}/instances/{id}/restart",
+                                carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance()))))
+                        .as(Contract.command("Restart PostgreSQL on an instance, keeping its role.")),
                 ofOperators(
-                        "/v1/clusters/{name}/instances/{id}/reinit",
-                        carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance())))),
-                Route.delete("/v1/clusters/{name}", carryOut(CommandResource::removeCluster)),
-                Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance)));
+                                "/v1/clusters/{name}/instances/{id}/reinit",
+                                carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
+                        .as(Contract.command("Reinitialize a replica from a new base backup of the primary.")),
+                Route.delete("/v1/clusters/{name}", carryOut(CommandResource::removeCluster))
+                        .as(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
+                                .taking(Parameters.DELETE_DATA)),
+                Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance))
+                        .as(Contract.command("Remove an instance.").taking(Parameters.DELETE_DATA)));
     }
 
     private static Route ofOperators(String template, Route.Handler handler) {
@@ -83,7 +100,7 @@ final class CommandResource {
     }
 
     private CompletionStage<Void> precondition(Call call, ClusterName cluster) {
-        return call.header("If-Match")
+        return call.header(Parameters.IF_MATCH.name())
                 .map(header -> ClusterResource.requireMatch(gateway, cluster, header))
                 .orElseGet(() -> CompletableFuture.completedStage(null));
     }
@@ -173,12 +190,12 @@ final class CommandResource {
     }
 
     private static ClusterCommand removeCluster(Call call) {
-        var deleteData = call.allowing("deleteData").flag("deleteData");
+        var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
         return bareOf(call, new ClusterCommand.RemoveCluster(deleteData));
     }
 
     private static ClusterCommand removeInstance(Call call) {
-        var deleteData = call.allowing("deleteData").flag("deleteData");
+        var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
         return bareOf(call, new ClusterCommand.RemoveInstance(call.instance(), deleteData));
     }
 

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 /** What a client cannot derive from a cluster's rows and events: slots, pending restarts, and events as sentences. */
 final class DetailResource {
 
-    private static final int MOST_LINES = 1_000;
+    private static final Parameter LIMIT =
+            Parameter.query("limit", long.class, "").atLeast(1).atMost(1_000).byDefault(1_000);
 
     /** Read before a page, because the words for an event can depend on earlier ones. */
     private static final int CONTEXT_EVENTS = 20;
@@ -26,8 +27,14 @@ final class DetailResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/clusters/{name}/instances", this::instances),
-                Route.get("/v1/clusters/{name}/history", this::history));
+                Route.get("/v1/clusters/{name}/instances", this::instances)
+                        .as(Contract.of("List the pending restarts and replication slots of each instance.")
+                                .returning(Reply.list(InstanceBody.class, "One entry for each instance."))),
+                Route.get("/v1/clusters/{name}/history", this::history)
+                        .as(Contract.of("List the events of a cluster as sentences.")
+                                .taking(Parameters.FROM, LIMIT)
+                                .returning(Reply.list(HistoryLineBody.class, "The events, in journal order."))
+                                .withoutTimeout()));
     }
 
     private CompletionStage<HttpResponse> instances(Call call) {
@@ -38,9 +45,9 @@ final class DetailResource {
     }
 
     private CompletionStage<HttpResponse> history(Call call) {
-        var cluster = call.allowing("from", "limit").cluster();
-        var from = call.number("from", 1, Long.MAX_VALUE, 1);
-        var limit = (int) call.number("limit", 1, MOST_LINES, MOST_LINES);
+        var cluster = call.allowing().cluster();
+        var from = call.number(Parameters.FROM);
+        var limit = (int) call.number(LIMIT);
         var earlier = (int) Math.min(CONTEXT_EVENTS, from - 1);
         var narrator = new EventNarrator();
         return journal.requireKnown(cluster)

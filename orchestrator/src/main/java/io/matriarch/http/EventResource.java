@@ -19,8 +19,12 @@ import java.util.function.Predicate;
 /** A cluster's journal: in stretches, or as a stream that goes on. */
 final class EventResource {
 
-    private static final int MOST_AT_ONCE = 10_000;
-    private static final int USUAL = 1_000;
+    private static final Parameter LIMIT =
+            Parameter.query("limit", long.class, "").atLeast(1).atMost(10_000).byDefault(1_000);
+    private static final Parameter TYPE = Parameter.query(
+            "type", String.class, "Comma-separated event types, or their first words such as `failover`.");
+    private static final Parameter LAST_EVENT_ID = Parameter.header(
+            "Last-Event-ID", long.class, "Resume after this sequence number; takes precedence over `from`.");
 
     private final Journal journal;
     private final EventStream stream;
@@ -34,8 +38,20 @@ final class EventResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/clusters/{name}/events", this::events),
-                Route.get("/v1/clusters/{name}/events/stream", this::follow));
+                Route.get("/v1/clusters/{name}/events", this::events)
+                        .as(Contract.of("List the events of a cluster.")
+                                .noting("With `Accept: text/event-stream`, this is the same as `/events/stream`.")
+                                .taking(Parameters.FROM, LIMIT, Parameters.SINCE, Parameters.UNTIL, TYPE)
+                                .returning(Reply.json(200, EventsBody.class, "The events, in journal order.")
+                                        .orText("text/event-stream"))
+                                .withoutTimeout()),
+                Route.get("/v1/clusters/{name}/events/stream", this::follow)
+                        .as(Contract.of("Stream past and new events as server-sent events.")
+                                .noting(
+                                        "`id` is the sequence number, `event` the event type and `data` the event. Comment lines keep the connection alive.")
+                                .taking(Parameters.FROM, LAST_EVENT_ID)
+                                .returning(Reply.text("text/event-stream", "A stream that stays open."))
+                                .withoutTimeout()));
     }
 
     private CompletionStage<HttpResponse> events(Call call) {
@@ -44,9 +60,9 @@ final class EventResource {
                 .isPresent()) {
             return follow(call);
         }
-        var cluster = call.allowing("from", "limit", "since", "until", "type").cluster();
+        var cluster = call.allowing().cluster();
         var from = from(call);
-        var limit = (int) call.number("limit", 1, MOST_AT_ONCE, USUAL);
+        var limit = (int) call.number(LIMIT);
         var wanted = filter(call);
         return journal.requireKnown(cluster)
                 .thenCompose(known -> journal.async(() -> Answers.json(200, body(cluster, from, limit, wanted))));
@@ -54,11 +70,11 @@ final class EventResource {
 
     private Predicate<ClusterEvent> filter(Call call) {
         var period = Period.of(call, clock.instant());
-        var types = call.parameter("type").map(text -> {
+        var types = call.parameter(TYPE).map(text -> {
             try {
                 return EventTypes.parse(text);
             } catch (IllegalArgumentException invalid) {
-                throw Call.invalidParameter("type", text, String.valueOf(invalid.getMessage()));
+                throw Call.invalidParameter(TYPE.name(), text, String.valueOf(invalid.getMessage()));
             }
         });
         return event -> period.contains(event.at())
@@ -81,9 +97,9 @@ final class EventResource {
     }
 
     private CompletionStage<HttpResponse> follow(Call call) {
-        var cluster = call.allowing("from").cluster();
-        var from = call.header("Last-Event-ID")
-                .map(last -> Call.number("Last-Event-ID", last, 0, Long.MAX_VALUE - 1) + 1)
+        var cluster = call.allowingOnly(Parameters.FROM).cluster();
+        var from = call.header(LAST_EVENT_ID.name())
+                .map(last -> Call.number(LAST_EVENT_ID.name(), last, 0, Long.MAX_VALUE - 1) + 1)
                 .orElseGet(() -> from(call));
         return journal.requireKnown(cluster)
                 .thenApply(known -> Answers.with(
@@ -95,6 +111,6 @@ final class EventResource {
     }
 
     private static long from(Call call) {
-        return call.number("from", 1, Long.MAX_VALUE, 1);
+        return call.number(Parameters.FROM);
     }
 }

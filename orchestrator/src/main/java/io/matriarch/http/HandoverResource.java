@@ -49,6 +49,11 @@ import java.util.stream.Stream;
 /** Adoption and release. The hosts are examined first, so that a refusal has changed nothing. */
 final class HandoverResource {
 
+    private static final String EXAMPLE = """
+            {"file": "pg-old.yml",
+             "text": "all: { children: { pg-old: { hosts: { 10.0.1.1: { pg_seq: 1, pg_role: primary } }, vars: { pg_cluster: pg-old } } } }",
+             "dryRun": false}""";
+
     private static final Fault REFUSED = new Fault(409, "handover-refused", "The hosts are not ready for the handover");
     private static final long LARGEST_INVENTORY = 1L << 20;
     private static final int MOST_HOSTS = 64;
@@ -71,9 +76,24 @@ final class HandoverResource {
 
     List<Route> routes() {
         return List.of(
-                Route.post("/v1/adopt/inventory", this::describe),
-                new Route(HttpMethods.POST, "/v1/adopt", LARGEST_INVENTORY, this::adopt),
-                Route.post("/v1/clusters/{name}/release", this::release));
+                Route.post("/v1/adopt/inventory", this::describe)
+                        .as(Contract.of(
+                                        "Examine running servers over SSH and return an inventory for them. Changes nothing.")
+                                .reading(
+                                        SurveyRequest.class,
+                                        "{\"hosts\":[\"10.0.1.1\",\"10.0.1.2\"],\"name\":\"pg-old\"}")
+                                .returning(SurveyBody.class, "The inventory.")),
+                new Route(HttpMethods.POST, "/v1/adopt", LARGEST_INVENTORY, this::adopt)
+                        .as(Contract.of("Take over the one cluster of an inventory that is not managed yet, in place.")
+                                .reading(ApplyRequest.class, EXAMPLE)
+                                .returning(Reply.json(200, HandoverBody.class, "Dry run."))
+                                .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))),
+                Route.post("/v1/clusters/{name}/release", this::release)
+                        .as(Contract.of(
+                                        "Stop managing a cluster and leave PostgreSQL running, or hand it back to Patroni.")
+                                .reading(ReleaseRequest.class, "{\"toPatroni\":true}")
+                                .returning(Reply.json(200, HandoverBody.class, "Dry run."))
+                                .returning(Reply.json(202, HandoverBody.class, Contract.IN_PROGRESS))));
     }
 
     private CompletionStage<HttpResponse> describe(Call call) {

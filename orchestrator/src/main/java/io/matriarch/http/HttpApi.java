@@ -120,7 +120,7 @@ public final class HttpApi implements AutoCloseable {
                 });
     }
 
-    /** Every route, for the test that holds the document to them. */
+    /** Every route of the API, for the tests that generate and check its document. */
     List<Route> routes() {
         return routes;
     }

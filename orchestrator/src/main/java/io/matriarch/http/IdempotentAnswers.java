@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IdempotentAnswers {
 
-    static final String HEADER = "Idempotency-Key";
+    static final String HEADER = Parameters.IDEMPOTENCY_KEY.name();
 
     private static final Logger LOG = LoggerFactory.getLogger(IdempotentAnswers.class);
     private static final Duration POLL = Duration.ofMillis(200);
@@ -171,8 +171,13 @@ final class IdempotentAnswers {
     }
 
     private static String checked(String key) {
-        if (key.isEmpty() || key.length() > 255 || !key.chars().allMatch(c -> c > ' ' && c < 127)) {
-            throw Call.invalidParameter(HEADER, key, "expected 1 to 255 visible ASCII characters");
+        if (key.isEmpty()
+                || key.length() > Parameters.LONGEST_IDEMPOTENCY_KEY
+                || !key.chars().allMatch(c -> c > ' ' && c < 127)) {
+            throw Call.invalidParameter(
+                    HEADER,
+                    key,
+                    "expected 1 to %d visible ASCII characters".formatted(Parameters.LONGEST_IDEMPOTENCY_KEY));
         }
         return key;
     }

@@ -1,8 +1,11 @@
 package io.matriarch.http;
 
 import akka.http.javadsl.model.HttpResponse;
+import io.matriarch.explain.Explanation;
+import io.matriarch.explain.Incident;
 import io.matriarch.explain.IncidentLog;
 import io.matriarch.explain.Overrides;
+import io.matriarch.explain.Sla;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,10 +17,23 @@ import java.util.function.Function;
 /** A cluster's incidents, from its journal alone: listed, explained, and summed up as availability. */
 final class IncidentResource {
 
+    private static final Parameter LIMIT = Parameter.query("limit", long.class, "Maximum number of incidents.")
+            .atLeast(1)
+            .atMost(10_000)
+            .byDefault(100);
+    private static final Parameter EVENT = Parameter.query(
+                    "event", long.class, "The incident that this event belongs to.")
+            .atLeast(1);
+    private static final Parameter AT =
+            Parameter.query("at", String.class, "The incident at or nearest to this time. " + Parameters.MOMENT);
+    private static final Parameter WHAT_IF = Parameter.query(
+                    "what_if",
+                    String.class,
+                    "Repeat its decisions with these comma-separated settings: `pg_rpo`, `pg_rto`, and `INSTANCE.nofailover`, `.nosync` or `.failover_priority`.")
+            .suchAs("pg_rpo=64KB");
+
     private static final Fault NO_SUCH_INCIDENT = new Fault(404, "no-such-incident", "Incident not found");
     private static final Duration USUAL_PERIOD = Duration.ofDays(30);
-    private static final int USUAL_LIMIT = 100;
-    private static final int MOST_AT_ONCE = 10_000;
 
     private final IncidentLogs logs;
     private final InstantSource clock;
@@ -29,15 +45,28 @@ final class IncidentResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/clusters/{name}/incidents", this::list),
-                Route.get("/v1/clusters/{name}/explain", this::explain),
-                Route.get("/v1/clusters/{name}/sla", this::sla));
+                Route.get("/v1/clusters/{name}/incidents", this::list)
+                        .as(Contract.of("List the incidents of a cluster.")
+                                .taking(Parameters.SINCE, Parameters.UNTIL, LIMIT)
+                                .returning(Reply.list(
+                                        Incident.class, "The incidents that overlap the period, newest first."))
+                                .withoutTimeout()),
+                Route.get("/v1/clusters/{name}/explain", this::explain)
+                        .as(Contract.of("Explain the last incident, or another one.")
+                                .taking(EVENT, AT, WHAT_IF)
+                                .returning(Explanation.class, "The incident.")
+                                .withoutTimeout()),
+                Route.get("/v1/clusters/{name}/sla", this::sla)
+                        .as(Contract.of("Get the write availability of a cluster, by default of the last 30 days.")
+                                .taking(Parameters.SINCE, Parameters.UNTIL)
+                                .returning(Sla.class, "Availability and incidents.")
+                                .withoutTimeout()));
     }
 
     private CompletionStage<HttpResponse> list(Call call) {
         var now = clock.instant();
-        var period = Period.of(call.allowing("since", "until", "limit"), now);
-        var limit = call.number("limit", 1, MOST_AT_ONCE, USUAL_LIMIT);
+        var period = Period.of(call.allowing(), now);
+        var limit = call.number(LIMIT);
         return answer(
                 call,
                 log -> log
@@ -53,20 +82,20 @@ final class IncidentResource {
 
     private CompletionStage<HttpResponse> sla(Call call) {
         var now = clock.instant();
-        var period = Period.of(call.allowing("since", "until"), now);
+        var period = Period.of(call.allowing(), now);
         var until = period.until().orElse(now);
         return answer(call, log -> log.sla(period.since().orElse(until.minus(USUAL_PERIOD)), until, now));
     }
 
     private CompletionStage<HttpResponse> explain(Call call) {
-        var cluster = call.allowing("event", "at", "what_if").cluster();
+        var cluster = call.allowing().cluster();
         var now = clock.instant();
-        var event = call.number("event", 1, Long.MAX_VALUE, 0);
-        var at = Period.moment(call, "at", now);
+        var event = call.number(EVENT);
+        var at = Period.moment(call, AT, now);
         if (event > 0 && at.isPresent()) {
-            throw Call.invalidParameter("event", Long.toString(event), "event and at cannot be used together");
+            throw Call.invalidParameter(EVENT.name(), Long.toString(event), "event and at cannot be used together");
         }
-        var whatIf = call.parameter("what_if").map(text -> overrides(cluster, text));
+        var whatIf = call.parameter(WHAT_IF).map(text -> overrides(cluster, text));
         return answer(
                 call,
                 log -> event > 0
@@ -79,7 +108,7 @@ final class IncidentResource {
         try {
             return Overrides.parse(cluster, text);
         } catch (IllegalArgumentException invalid) {
-            throw Call.invalidParameter("what_if", text, String.valueOf(invalid.getMessage()));
+            throw Call.invalidParameter(WHAT_IF.name(), text, String.valueOf(invalid.getMessage()));
         }
     }
 

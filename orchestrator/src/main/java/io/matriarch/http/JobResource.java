@@ -8,6 +8,7 @@ import io.matriarch.explain.Moments;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.http.wire.internal.BranchBody;
 import io.matriarch.http.wire.internal.JobRequests;
+import io.matriarch.http.wire.internal.RequestLimits;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
@@ -22,20 +23,36 @@ import java.util.concurrent.CompletionStage;
 /** Checks, drills and branches. */
 record JobResource(RestorePlanning planning) {
 
+    private static final Parameter BRANCH = Parameter.path("id", String.class, "The id of the branch.");
+
     private static final Duration DEFAULT_TTL = Duration.ofHours(4);
-    private static final Duration LONGEST_TTL = Duration.ofDays(30);
+    private static final Duration LONGEST_TTL = Duration.ofSeconds(RequestLimits.LONGEST_BRANCH_SECONDS);
 
     List<Route> routes() {
         return List.of(
-                Route.post("/v1/clusters/{name}/checks", this::check).requiring(ApiRole.OPERATOR),
-                Route.post("/v1/clusters/{name}/drills", this::drill).requiring(ApiRole.OPERATOR),
-                Route.get("/v1/branches", this::allBranches).checkingScope(),
+                Route.post("/v1/clusters/{name}/checks", this::check)
+                        .requiring(ApiRole.OPERATOR)
+                        .as(Contract.command("Check tables, indexes and page checksums of one instance or of all.")
+                                .reading(JobRequests.Check.class, "{\"instance\":\"pg-test-2\"}")),
+                Route.post("/v1/clusters/{name}/drills", this::drill)
+                        .requiring(ApiRole.OPERATOR)
+                        .as(Contract.command("Restore a copy from the repository, check it and delete it.")
+                                .reading(JobRequests.Drill.class, "{\"backup\":\"oldest\"}")),
+                Route.get("/v1/branches", this::allBranches)
+                        .checkingScope()
+                        .as(Contract.of("List the branches of all clusters.")
+                                .returning(Reply.list(BranchBody.class, "The branches."))),
                 Route.get(
-                        "/v1/clusters/{name}/branches",
-                        call -> planning.context(call.allowing().cluster())
-                                .thenApply(context -> Answers.json(200, BranchBody.all(context)))),
-                Route.post("/v1/clusters/{name}/branches", this::branch),
-                Route.delete("/v1/clusters/{name}/branches/{id}", this::drop));
+                                "/v1/clusters/{name}/branches",
+                                call -> planning.context(call.allowing().cluster())
+                                        .thenApply(context -> Answers.json(200, BranchBody.all(context))))
+                        .as(Contract.of("List the branches of a cluster.")
+                                .returning(Reply.list(BranchBody.class, "The branches."))),
+                Route.post("/v1/clusters/{name}/branches", this::branch)
+                        .as(Contract.command("Restore a copy and keep it running on a port of its own.")
+                                .reading(JobRequests.Branch.class, "{\"ttlSeconds\":3600}")),
+                Route.delete("/v1/clusters/{name}/branches/{id}", this::drop)
+                        .as(Contract.command("Stop a branch and delete it.").taking(BRANCH)));
     }
 
     private CompletionStage<HttpResponse> check(Call call) {
@@ -75,7 +92,9 @@ record JobResource(RestorePlanning planning) {
                 "/ttlSeconds",
                 "the TTL must be from 1 s to 30 days, not %d s".formatted(ttl.toSeconds()));
         require(
-                body.port().map(port -> port >= 1024 && port <= 65_535).orElse(true),
+                body.port()
+                        .map(port -> port >= RequestLimits.LOWEST_BRANCH_PORT && port <= RequestLimits.HIGHEST_PORT)
+                        .orElse(true),
                 "/port",
                 "expected a port from 1024 to 65535");
         var asked = body.at().map(this::target).map(Restoration::to);

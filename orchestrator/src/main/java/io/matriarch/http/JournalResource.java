@@ -15,6 +15,11 @@ import java.util.concurrent.Executor;
 /** Streams a backup or the audit log of the journal, because no other process can open an H2 file that the orchestrator has open. */
 final class JournalResource {
 
+    private static final Parameter READ_ONLY = Parameter.query(
+            "readOnly",
+            boolean.class,
+            "Do not store the order of new events. For checking earlier heads; do not keep the head of such an export.");
+
     private final BackupFile.Source journal;
     private final AuditLog audit;
     private final Executor blocking;
@@ -37,8 +42,21 @@ final class JournalResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/journal/backup", this::backup).requiring(ApiRole.ADMIN),
-                Route.get("/v1/audit/export", this::export));
+                Route.get("/v1/journal/backup", this::backup)
+                        .requiring(ApiRole.ADMIN)
+                        .as(Contract.of(
+                                        "Download a consistent backup of the journal database. It holds the clusters' passwords, encrypted if the journal has a key file.")
+                                .returning(
+                                        Reply.file(
+                                                "The file that `matriarch journal restore` reads. If the backup fails, the connection is closed before the body ends."))
+                                .withoutTimeout()),
+                Route.get("/v1/audit/export", this::export)
+                        .as(Contract.of("Download the audit log.")
+                                .noting(
+                                        "Hash-chained JSON Lines; the hash of the last line is the head. If the export fails, the connection is closed before the body ends.")
+                                .taking(READ_ONLY)
+                                .returning(Reply.text("application/jsonl", "One record a line."))
+                                .withoutTimeout()));
     }
 
     private CompletionStage<HttpResponse> backup(Call call) {
@@ -47,7 +65,7 @@ final class JournalResource {
     }
 
     private CompletionStage<HttpResponse> export(Call call) {
-        var record = !call.allowing("readOnly").flag("readOnly");
+        var record = !call.allowing().flag(READ_ONLY);
         return CompletableFuture.supplyAsync(() -> oneAtATime(record), blocking)
                 .thenApply(export -> exports.of(export::writeTo, call.caller()));
     }

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 /** Rolling restarts, minor upgrades and scheduled operations. */
 final class MaintenanceResource {
 
+    private static final Parameter SCHEDULE = Parameter.path("id", String.class, "Id of the scheduled operation.");
+
     private static final String CLUSTER = "/v1/clusters/{name}";
 
     private final ClusterGateway gateway;
@@ -39,18 +41,39 @@ final class MaintenanceResource {
     List<Route> routes() {
         var commands = new CommandResource(gateway);
         var changes = Stream.of(
-                Route.post(CLUSTER + "/restart", commands.carryOut(this::restart)),
+                Route.post(CLUSTER + "/restart", commands.carryOut(this::restart))
+                        .as(Contract.command("Restart one instance or all in turn, now or at a given time.")
+                                .reading(RestartRequest.class, "{\"rolling\":true,\"pending\":true}")),
                 Route.post(
-                        CLUSTER + "/restart/abort",
-                        commands.carryOut(call -> CommandResource.bare(call, new ClusterCommand.AbortRestart()))),
-                Route.post(CLUSTER + "/minor-upgrade", commands.carryOut(this::upgrade)),
-                Route.post(CLUSTER + "/schedules/switchover", commands.carryOut(this::switchover)),
-                Route.delete(CLUSTER + "/schedules/{id}", commands.carryOut(MaintenanceResource::cancel)));
+                                CLUSTER + "/restart/abort",
+                                commands.carryOut(
+                                        call -> CommandResource.bare(call, new ClusterCommand.AbortRestart())))
+                        .as(Contract.command("End a rolling restart or a minor upgrade after its current step.")),
+                Route.post(CLUSTER + "/minor-upgrade", commands.carryOut(this::upgrade))
+                        .as(Contract.command(
+                                        "Restart in turn the instances that run an older version than is installed.")
+                                .reading(MinorUpgradeRequest.class, "{}")),
+                Route.post(CLUSTER + "/schedules/switchover", commands.carryOut(this::switchover))
+                        .as(Contract.command("Schedule a switchover.")
+                                .reading(
+                                        ScheduledSwitchoverRequest.class,
+                                        "{\"at\":\"2027-01-31T02:00Z\",\"candidate\":\"pg-test-2\"}")),
+                Route.delete(CLUSTER + "/schedules/{id}", commands.carryOut(MaintenanceResource::cancel))
+                        .as(Contract.command("Cancel a scheduled operation.").taking(SCHEDULE)));
         return Stream.concat(
                         changes.map(route -> route.requiring(ApiRole.OPERATOR)),
                         Stream.of(
-                                Route.get(CLUSTER + "/schedules", this::ofCluster),
-                                Route.get("/v1/schedules", this::ofAll).checkingScope()))
+                                Route.get(CLUSTER + "/schedules", this::ofCluster)
+                                        .as(Contract.of("List the scheduled operations of a cluster.")
+                                                .returning(Reply.list(
+                                                        ScheduleBody.class,
+                                                        "The scheduled operations, the earliest first."))),
+                                Route.get("/v1/schedules", this::ofAll)
+                                        .checkingScope()
+                                        .as(Contract.of("List the scheduled operations of all clusters.")
+                                                .returning(Reply.list(
+                                                        ScheduleBody.class,
+                                                        "The scheduled operations, the earliest first.")))))
                 .toList();
     }
 

@@ -1,16 +1,19 @@
 package io.matriarch.http;
 
+import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
 import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.internal.RequestLimits;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Starts, confirms and rolls back a major upgrade. */
@@ -18,29 +21,32 @@ final class MajorUpgradeResource {
 
     private static final String PATH = "/v1/clusters/{name}/major-upgrade";
 
-    /** The oldest version that Matriarch runs is 14. */
-    private static final int LOWEST_TARGET = 15;
-
-    private static final int HIGHEST_TARGET = 99;
-
     private MajorUpgradeResource() {}
 
     static List<Route> routes(ClusterGateway gateway) {
         var commands = new CommandResource(gateway);
         return List.of(
-                Route.post(PATH, call -> {
-                    var start = start(call);
-                    // Another cluster that does not respond must not hold up the upgrade.
-                    return gateway.all()
-                            .handle((views, failure) -> failure == null
-                                    ? dependents(call, views)
-                                    : List.of("it could not be checked whether standby clusters stream from this one"))
-                            .thenCompose(warnings ->
-                                    commands.carryOut(_ -> start, warnings).handle(call));
-                }),
-                Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm()))),
-                Route.post(
-                        PATH + "/rollback", commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback()))));
+                Route.post(PATH, call -> upgrade(call, gateway, commands))
+                        .as(Contract.command("Upgrade to another major version of PostgreSQL, or only rehearse that.")
+                                .reading(MajorUpgradeRequest.class, "{\"to\":18,\"dryRun\":true}")),
+                Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm())))
+                        .as(Contract.command(
+                                        "Confirm a major upgrade: upgrade the fallback and delete the old data directories.")
+                                .reading(DryRunRequest.class, "{}")),
+                Route.post(PATH + "/rollback", commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback())))
+                        .as(Contract.command(
+                                        "Roll a major upgrade back to its fallback. All writes since the upgrade are lost.")
+                                .reading(DryRunRequest.class, "{}")));
+    }
+
+    private static CompletionStage<HttpResponse> upgrade(Call call, ClusterGateway gateway, CommandResource commands) {
+        var start = start(call);
+        // Another cluster that does not respond must not hold up the upgrade.
+        return gateway.all()
+                .handle((views, failure) -> failure == null
+                        ? dependents(call, views)
+                        : List.of("it could not be checked whether standby clusters stream from this one"))
+                .thenCompose(warnings -> commands.carryOut(_ -> start, warnings).handle(call));
     }
 
     private static List<String> dependents(Call call, List<ClusterView> views) {
@@ -73,11 +79,14 @@ final class MajorUpgradeResource {
 
     private static ClusterCommand start(Call call) {
         var body = Bodies.read(call.allowing(), MajorUpgradeRequest.class);
-        if (body.to() < LOWEST_TARGET || body.to() > HIGHEST_TARGET) {
+        if (body.to() < RequestLimits.LOWEST_TARGET_VERSION || body.to() > RequestLimits.HIGHEST_TARGET_VERSION) {
             throw Bodies.invalid(
                     "/to",
                     "expected a major version from %s to %s, not %s"
-                            .formatted(LOWEST_TARGET, HIGHEST_TARGET, body.to()));
+                            .formatted(
+                                    RequestLimits.LOWEST_TARGET_VERSION,
+                                    RequestLimits.HIGHEST_TARGET_VERSION,
+                                    body.to()));
         }
         var noFallback = body.noFallback().orElse(false);
         if (noFallback && body.fallback().isPresent()) {

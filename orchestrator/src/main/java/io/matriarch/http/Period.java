@@ -9,18 +9,20 @@ record Period(Optional<Instant> since, Optional<Instant> until) {
 
     /** @throws Rejection when one is no time, or the period ends before it begins */
     static Period of(Call call, Instant now) {
-        var period = new Period(moment(call, "since", now), moment(call, "until", now));
+        var period = new Period(moment(call, Parameters.SINCE, now), moment(call, Parameters.UNTIL, now));
         if (period.since().isPresent() && !period.contains(period.since().get())) {
             throw Call.invalidParameter(
-                    "until", call.parameter("until").orElseThrow(), "until must not be before since");
+                    Parameters.UNTIL.name(),
+                    call.parameter(Parameters.UNTIL).orElseThrow(),
+                    "until must not be before since");
         }
         return period;
     }
 
-    static Optional<Instant> moment(Call call, String name, Instant now) {
-        return call.parameter(name)
-                .map(text ->
-                        Moments.parse(text, now).orElseThrow(() -> Call.invalidParameter(name, text, Moments.RULE)));
+    static Optional<Instant> moment(Call call, Parameter parameter, Instant now) {
+        return call.parameter(parameter)
+                .map(text -> Moments.parse(text, now)
+                        .orElseThrow(() -> Call.invalidParameter(parameter.name(), text, Moments.RULE)));
     }
 
     boolean contains(Instant time) {

@@ -3,6 +3,7 @@ package io.matriarch.http;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -24,13 +25,26 @@ final class ProbeResource {
     List<Route> routes() {
         return List.of(
                 Route.get("/healthz", call -> done(Answers.text(200, "alive\n")))
-                        .withoutToken(),
-                Route.get("/readyz", this::readiness).withoutToken(),
+                        .withoutToken()
+                        .as(Contract.of("Liveness probe.")
+                                .returning(Reply.text("text/plain", "The process is running."))
+                                .withoutTimeout()),
+                Route.get("/readyz", this::readiness)
+                        .withoutToken()
+                        .as(Contract.of("Readiness probe.")
+                                .returning(Reply.text(
+                                        "text/plain",
+                                        "The journal is reachable and all cluster state is recovered from it."))
+                                .failingWith(Fault.NOT_READY)
+                                .withoutTimeout()),
                 Route.get(
                                 "/v1/openapi.json",
                                 call -> done(HttpResponse.create()
                                         .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, openApi))))
-                        .checkingScope());
+                        .checkingScope()
+                        .as(Contract.of("Get the OpenAPI document.")
+                                .returning(JsonNode.class, "The OpenAPI document.")
+                                .withoutTimeout()));
     }
 
     private CompletionStage<HttpResponse> readiness(Call call) {

@@ -18,6 +18,8 @@ import java.util.function.Function;
 /** What would happen now: after a failure of the primary, or after a command. Nothing is recorded. */
 final class RiskResource {
 
+    private static final Parameter FORCE = Parameter.query("force", boolean.class, "Accept a lag above `pg_rpo`.");
+
     private final ClusterGateway gateway;
     private final InstantSource clock;
 
@@ -28,16 +30,27 @@ final class RiskResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/risk", this::fleet).checkingScope(),
-                Route.get("/v1/clusters/{name}/risk", call -> answer(call.allowing(), RiskAssessment::of)),
+                Route.get("/v1/risk", this::fleet)
+                        .checkingScope()
+                        .as(Contract.of("Get the risk of all clusters.")
+                                .returning(Reply.list(Risk.class, "One entry for each cluster, by name."))),
+                Route.get("/v1/clusters/{name}/risk", call -> answer(call.allowing(), RiskAssessment::of))
+                        .as(Contract.of("Get what would happen if the primary's host were lost now.")
+                                .returning(Risk.class, "The forecast.")),
                 Route.get(
-                        "/v1/clusters/{name}/preview/switchover",
-                        call -> preview(call.allowing("candidate"), new ClusterCommand.Switchover(candidate(call)))),
+                                "/v1/clusters/{name}/preview/switchover",
+                                call -> preview(call.allowing(), new ClusterCommand.Switchover(candidate(call))))
+                        .as(Contract.of("Get what a switchover would do now. Nothing is recorded.")
+                                .taking(Parameters.CANDIDATE)
+                                .returning(Preview.class, "The decision, also if it is a refusal.")),
                 Route.get(
-                        "/v1/clusters/{name}/preview/failover",
-                        call -> preview(
-                                call.allowing("candidate", "force"),
-                                new ClusterCommand.Failover(candidate(call), call.flag("force")))));
+                                "/v1/clusters/{name}/preview/failover",
+                                call -> preview(
+                                        call.allowing(),
+                                        new ClusterCommand.Failover(candidate(call), call.flag(FORCE))))
+                        .as(Contract.of("Get what a failover would do now. Nothing is recorded.")
+                                .taking(Parameters.CANDIDATE, FORCE)
+                                .returning(Preview.class, "The decision, also if it is a refusal.")));
     }
 
     /** One cluster that does not respond is no reason to hide the others. */
@@ -65,12 +78,14 @@ final class RiskResource {
     }
 
     private static Optional<InstanceId> candidate(Call call) {
-        return call.parameter("candidate").map(name -> {
+        return call.parameter(Parameters.CANDIDATE).map(name -> {
             try {
                 return InstanceId.parse(name);
             } catch (IllegalArgumentException invalid) {
                 throw Call.invalidParameter(
-                        "candidate", name, "an instance name must be <cluster>-<seq>, such as pg-test-1");
+                        Parameters.CANDIDATE.name(),
+                        name,
+                        "an instance name must be <cluster>-<seq>, such as pg-test-1");
             }
         });
     }

@@ -30,18 +30,22 @@ final class RotateResource {
     List<Route> routes() {
         var command =
                 new CommandResource(gateway).carryOut(call -> CommandResource.bare(call, new ClusterCommand.Rotate()));
-        return List.of(Route.post("/v1/clusters/{name}/rotate", call -> {
-            var cluster = call.cluster();
-            return gateway.all()
-                    .thenCompose(views -> journal.async(() -> objections(cluster, views)))
-                    .thenCompose(objections -> {
-                        if (!objections.isEmpty()) {
-                            var refusal = new Refusal.Contradiction(objections);
-                            throw new Rejection(Fault.of(refusal), refusal.sentence());
-                        }
-                        return command.handle(call);
-                    });
-        }));
+        return List.of(
+                Route.post("/v1/clusters/{name}/rotate", call -> {
+                            var cluster = call.cluster();
+                            return gateway.all()
+                                    .thenCompose(views -> journal.async(() -> objections(cluster, views)))
+                                    .thenCompose(objections -> {
+                                        if (!objections.isEmpty()) {
+                                            var refusal = new Refusal.Contradiction(objections);
+                                            throw new Rejection(Fault.of(refusal), refusal.sentence());
+                                        }
+                                        return command.handle(call);
+                                    });
+                        })
+                        .as(
+                                Contract.command(
+                                        "Replace the generated passwords of the superuser, the replication role and the monitoring role.")));
     }
 
     private List<String> objections(ClusterName name, List<ClusterView> views) {

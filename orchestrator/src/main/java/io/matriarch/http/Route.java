@@ -30,7 +30,8 @@ record Route(
         Handler handler,
         Optional<ApiRole> role,
         Scope scope,
-        boolean secretResponse) {
+        boolean secretResponse,
+        Contract contract) {
 
     /** For bodies that are not an inventory. */
     static final long SMALL_BODY = 64L << 10;
@@ -60,7 +61,8 @@ record Route(
                 handler,
                 Optional.of(method.equals(HttpMethods.GET) ? ApiRole.VIEWER : ApiRole.ADMIN),
                 template.startsWith("/v1/clusters/{name}") ? Scope.CLUSTER : Scope.ALL_CLUSTERS,
-                false);
+                false,
+                Contract.NONE);
     }
 
     static Route get(String template, Handler handler) {
@@ -76,21 +78,27 @@ record Route(
     }
 
     Route requiring(ApiRole least) {
-        return new Route(method, template, largestBody, handler, Optional.of(least), scope, secretResponse);
+        return new Route(method, template, largestBody, handler, Optional.of(least), scope, secretResponse, contract);
     }
 
     /** For everybody who reaches the port. The handler must not rely on {@link Call#caller}. */
     Route withoutToken() {
-        return new Route(method, template, largestBody, handler, Optional.empty(), Scope.FILTERED, secretResponse);
+        return new Route(
+                method, template, largestBody, handler, Optional.empty(), Scope.FILTERED, secretResponse, contract);
     }
 
     /** The handler shows and changes only what {@link Caller#mayAccess} allows. */
     Route checkingScope() {
-        return new Route(method, template, largestBody, handler, role, Scope.FILTERED, secretResponse);
+        return new Route(method, template, largestBody, handler, role, Scope.FILTERED, secretResponse, contract);
     }
 
     Route withSecretResponse() {
-        return new Route(method, template, largestBody, handler, role, scope, true);
+        return new Route(method, template, largestBody, handler, role, scope, true, contract);
+    }
+
+    /** Every route of the API needs one. */
+    Route as(Contract declared) {
+        return new Route(method, template, largestBody, handler, role, scope, secretResponse, declared);
     }
 
     /** Whether calls of this route change something. */

@@ -100,7 +100,7 @@ final class Router {
             }
             var memory = bodies.reserve(request, route);
             return bodies.receive(request, route)
-                    .thenApply(body -> new Call(request, found.captures(), body, login))
+                    .thenApply(body -> new Call(request, route.contract(), found.captures(), body, login))
                     .thenCompose(call -> route.acts() && !route.secretResponse()
                             ? answers.once(call, () -> respond(route, call))
                             : respond(route, call))

@@ -33,13 +33,38 @@ final class SiteResource {
     List<Route> routes() {
         var commands = new CommandResource(gateway);
         return List.of(
-                Route.get("/v1/sites", this::ofAll).checkingScope(),
-                Route.get(SITE, this::status),
-                Route.post(SITE + "/switchover", this::switchover),
-                Route.post(SITE + "/demote", commands.carryOut(SiteResource::demote)),
-                Route.post(SITE + "/promote", commands.carryOut(SiteResource::promote)),
-                Route.post(SITE + "/refuse", commands.carryOut(SiteResource::refuse)),
-                Route.post(SITE + "/rejoin", commands.carryOut(SiteResource::rejoin)));
+                Route.get("/v1/sites", this::ofAll)
+                        .checkingScope()
+                        .as(Contract.of("List the clusters that have another site.")
+                                .returning(SiteBody.All.class, "One entry for each cluster.")),
+                Route.get(SITE, this::status)
+                        .as(Contract.of(
+                                        "Show the direction and the lag of a cluster's pair; 404 if it has no other site.")
+                                .returning(SiteBody.class, "The status.")),
+                Route.post(SITE + "/switchover", this::switchover)
+                        .as(Contract.command("Make this standby cluster writable, and its upstream the standby.")
+                                .noting(
+                                        "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
+                                .reading(SiteRequests.Planned.class, "{}")),
+                Route.post(SITE + "/demote", commands.carryOut(SiteResource::demote))
+                        .as(Contract.command("Stop writes at this site and issue a token.")
+                                .noting("The status of the site has the token once it is issued.")
+                                .reading(SiteRequests.Planned.class, "{}")),
+                Route.post(SITE + "/promote", commands.carryOut(SiteResource::promote))
+                        .as(Contract.command("Make this standby cluster writable.")
+                                .noting(
+                                        "Without `token` and `force` it takes the token that the other site's servers show.")
+                                .reading(SiteRequests.Promote.class, "{\"force\":true,\"dryRun\":true}")),
+                Route.post(SITE + "/refuse", commands.carryOut(SiteResource::refuse))
+                        .as(
+                                Contract.command("Refuse a token for good, so that its issuer becomes writable again.")
+                                        .reading(
+                                                SiteRequests.Refuse.class,
+                                                "{\"token\":\"site1:4f1c9a:1:pg-test:7268616322854375442:1:0/3000100:1:9f667fa9\"}")),
+                Route.post(SITE + "/rejoin", commands.carryOut(SiteResource::rejoin))
+                        .as(Contract.command(
+                                        "Make a fenced cluster the standby; WAL that the other site lacks goes to quarantine.")
+                                .reading(DryRunRequest.class, "{}")));
     }
 
     private CompletionStage<HttpResponse> ofAll(Call call) {

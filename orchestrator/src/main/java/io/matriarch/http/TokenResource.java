@@ -7,6 +7,7 @@ import io.matriarch.http.wire.NoBody;
 import io.matriarch.http.wire.Shown;
 import io.matriarch.http.wire.TokenBody;
 import io.matriarch.http.wire.TokenRequest;
+import io.matriarch.http.wire.internal.RequestLimits;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.persistence.token.TokenStore;
 import io.matriarch.protocol.access.ApiRole;
@@ -30,9 +31,12 @@ import org.slf4j.LoggerFactory;
 /** Named tokens. Only an admin of all clusters manages them, so no token can create one that allows more than itself. */
 final class TokenResource {
 
+    private static final Parameter TOKEN =
+            Parameter.path("token", String.class, "The token's name.").suchAs("alice");
+
     private static final Logger LOG = LoggerFactory.getLogger(TokenResource.class);
-    private static final Duration USUAL_LIFETIME = Duration.ofDays(90);
-    private static final Duration LONGEST_LIFETIME = Duration.ofDays(3_650);
+    private static final Duration USUAL_LIFETIME = Duration.ofSeconds(RequestLimits.USUAL_TOKEN_SECONDS);
+    private static final Duration LONGEST_LIFETIME = Duration.ofSeconds(RequestLimits.LONGEST_TOKEN_SECONDS);
 
     /** Every request with a named token reads them all. */
     private static final int MOST_ACTIVE = 1_000;
@@ -53,10 +57,30 @@ final class TokenResource {
     List<Route> routes(Supplier<List<Route>> all, boolean tokenRequired) {
         return List.of(
                 Route.get("/v1/whoami", call -> whoami(call.allowing(), all.get(), tokenRequired))
-                        .checkingScope(),
-                Route.get("/v1/tokens", this::list).requiring(ApiRole.ADMIN),
-                Route.post("/v1/tokens", call -> create(call, tokenRequired)).withSecretResponse(),
-                Route.delete("/v1/tokens/{token}", this::revoke));
+                        .checkingScope()
+                        .as(Contract.of("Get the caller's name, role and permitted operations.")
+                                .returning(CallerBody.class, "The caller.")
+                                .withoutTimeout()),
+                Route.get("/v1/tokens", this::list)
+                        .requiring(ApiRole.ADMIN)
+                        .as(Contract.of("List the named tokens.")
+                                .returning(Reply.list(TokenBody.class, "By name, without the tokens themselves."))
+                                .withoutTimeout()),
+                Route.post("/v1/tokens", call -> create(call, tokenRequired))
+                        .withSecretResponse()
+                        .as(Contract.of("Create a token.")
+                                .noting(
+                                        "Only its hash is stored, so the response cannot be repeated, and `Idempotency-Key` is ignored.")
+                                .reading(
+                                        TokenRequest.class,
+                                        "{\"name\":\"alice\",\"role\":\"operator\",\"clusters\":[\"pg-test\"]}")
+                                .returning(Reply.json(201, TokenBody.class, "Created."))
+                                .failingWith(Fault.TOKEN_EXISTS)
+                                .withoutTimeout()),
+                Route.delete("/v1/tokens/{token}", this::revoke)
+                        .as(Contract.of("Revoke a token.")
+                                .taking(TOKEN)
+                                .returning(TokenBody.class, "Revoked, now or earlier.")));
     }
 
     private static CompletionStage<HttpResponse> whoami(Call call, List<Route> routes, boolean tokenRequired) {
