@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { type Browser, chromium, type Page } from "playwright-core";
-import type { Cluster, EventLine, Replayed } from "../../main/web/api/types";
+import type { Cluster, HistoryLine, State, Token } from "../../main/web/api/types";
 import { type Demo, startDemo } from "./demo";
 
 const MARKUP = `<img src=x onerror="document.title='injected'"><b>bold</b>`;
@@ -55,8 +55,8 @@ const drawn = (instance: string, as: string) => page.getByRole("img", { name: `$
 const healthy = () => page.getByRole("status").getByText("healthy").waitFor();
 const leader = async () => (await demo.api<Cluster>(CLUSTER)).leader ?? "";
 
-async function event(type: string): Promise<EventLine> {
-  const found = (await demo.api<EventLine[]>(`${CLUSTER}/history`)).find((line) => line.type === type);
+async function event(type: string): Promise<HistoryLine> {
+  const found = (await demo.api<HistoryLine[]>(`${CLUSTER}/history`)).find((line) => line.type === type);
   assert.ok(found, `no event ${type}`);
   return found;
 }
@@ -228,7 +228,7 @@ const steps: Record<string, () => Promise<void>> = {
   },
 
   async "one of two sites shows the direction, the lag and what stands against a switch"() {
-    const replayed = await demo.api<Replayed>(`${CLUSTER}/state`);
+    const replayed = await demo.api<State>(`${CLUSTER}/state`);
     replayed.state.settings.named = { pg_site_peer: "pg-west", pg_site_hosts: "10.20.0.11" };
     const site = { cluster: "pg-demo", peer: "pg-west", role: "writable", generation: 2, streaming: true };
     const checks = { lagBytes: 512, lagSeconds: 1.5, switchAccepted: false, refusals: [MARKUP], problems: [] };
@@ -241,7 +241,7 @@ const steps: Record<string, () => Promise<void>> = {
   },
 
   async "a viewer cannot act, and is asked for a token once its own is revoked"() {
-    const { token } = await demo.api<{ token: string }>("tokens", { name: "vera", role: "viewer" });
+    const { token } = await demo.api<Required<Token>>("tokens", { name: "vera", role: "viewer" });
     const viewer = await open(CLUSTER);
     await button("Sign in", viewer).click();
     await signIn(viewer, `mtr_${MARKUP}`);
@@ -275,7 +275,7 @@ const steps: Record<string, () => Promise<void>> = {
     const copy = (name: string): Cluster => JSON.parse(JSON.stringify(real).replaceAll("pg-demo", name));
     const json = Array.from({ length: 997 }, (_, index) => copy(`pg-${index}`));
     json.push({ ...copy("paused"), paused: true }, { ...copy("marked"), name: MARKUP });
-    json.push({ ...copy("zulu"), standstill: { sentence: MARKUP } });
+    json.push({ ...copy("zulu"), standstill: { code: "", sentence: MARKUP, since: "" } });
     const fleet = await open("none");
     await fleet.route("**/v1/clusters", (route) => route.fulfill({ json }));
     const started = Date.now();

@@ -2,13 +2,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { outcomeOf } from "../../main/web/actions/actions";
 import { lastEventId } from "../../main/web/api/stream";
-import type { Cluster, EventLine, InstanceState, Replayed, Risk, Row } from "../../main/web/api/types";
+import type {
+  Cluster,
+  HistoryLine,
+  ReplayedClusterState,
+  ReplayedInstanceState,
+  Risk,
+  Row,
+} from "../../main/web/api/types";
 import { connectionString } from "../../main/web/cluster/connection";
 import { layOut, pastNodes } from "../../main/web/cluster/drawing";
 import { withSample } from "../../main/web/cluster/lag";
 import { matches, troubleFirst } from "../../main/web/fleet/health";
 
-const row = (instance: string, role: string, state: string): Row => ({
+const row = (instance: string, role: Row["role"], state: string): Row => ({
+  cluster: "pg",
+  epoch: 1,
   instance,
   role,
   state,
@@ -28,28 +37,39 @@ function cluster(name: string, primary = "running", replica = "streaming"): Clus
     epoch: 1,
     leader: `${name}-1`,
     operations: [],
-    contents: { shortfalls: [] },
+    contents: { pending: [], shortfalls: [] },
   };
 }
 
 /** @param sources the `replicatefrom` tag of each instance; a is the primary */
-function state(sources: Record<string, string | undefined>): Replayed["state"] {
-  const instances = Object.entries(sources).map(([id, replicatefrom]): [string, InstanceState] => [
+function state(sources: Record<string, string | undefined>): ReplayedClusterState {
+  const untagged = { nofailover: false, noloadbalance: false, nosync: false, clonefrom: false };
+  const instances = Object.entries(sources).map(([id, replicatefrom]): [string, ReplayedInstanceState] => [
     id,
-    { membership: "JOINED", spec: { address: id, tags: { patroni: { replicatefrom } } } },
+    {
+      membership: "JOINED",
+      since: "",
+      spec: {
+        id,
+        address: id,
+        role: "replica",
+        tags: { offlineQuery: false, weight: 100, patroni: { ...untagged, replicatefrom } },
+      },
+    },
   ]);
   return {
+    name: "pg",
     lifecycle: "MANAGED",
     paused: false,
     epoch: 1,
-    settings: { databases: [] },
-    standbys: { standbys: [] },
-    leader: { instance: "a", timeline: 1 },
+    settings: {} as ReplayedClusterState["settings"],
+    standbys: { acknowledgements: 0, standbys: [] },
+    leader: { instance: "a", epoch: 1, timeline: 1, since: "" },
     instances: Object.fromEntries(instances),
   };
 }
 
-const positions = (of: Replayed["state"]) =>
+const positions = (of: ReplayedClusterState) =>
   layOut(pastNodes(of)).map(({ node, depth, column }) => `${node.id} ${depth}/${column}`);
 
 test("the fleet is ordered by health, then risk, then name", () => {
@@ -63,7 +83,9 @@ test("the fleet is ordered by health, then risk, then name", () => {
   const risks = clusters.map(({ name }): Risk => ({
     cluster: name,
     level: name === "risky" ? "critical" : "ok",
+    ties: [],
     findings: [],
+    candidates: [],
   }));
   assert.deepEqual(
     troubleFirst(clusters, risks).map((entry) => `${entry.cluster.name} ${entry.health.label}`),
@@ -83,7 +105,8 @@ test("a search needs all of its words, in any case", () => {
 test("a cascading replica is drawn below its source, except during a change of primary", () => {
   const cascade = state({ a: undefined, b: undefined, c: undefined, d: "b" });
   assert.deepEqual(positions(cascade), ["a 0/0.5", "b 1/0", "c 1/1", "d 2/0"]);
-  assert.deepEqual(positions({ ...cascade, change: { kind: "failover" } }), ["a 0/1", "b 1/0", "c 1/1", "d 1/2"]);
+  const change = { kind: "failover" } as ReplayedClusterState["change"];
+  assert.deepEqual(positions({ ...cascade, change }), ["a 0/1", "b 1/0", "c 1/1", "d 1/2"]);
 });
 
 test("replicas that name each other as source are still drawn", () => {
@@ -113,8 +136,8 @@ test("the lag plot has a gap where no data arrived, and forgets old samples", ()
 });
 
 test("an operation is completed only by its own event", () => {
-  const line = (type: string, operation: string): EventLine[] => [{ sequence: 9, at: "", text: "", type, operation }];
-  const outcome = (lines: EventLine[]) => outcomeOf("op-1", 8, lines, cluster("pg"));
+  const line = (type: string, operation: string): HistoryLine[] => [{ sequence: 9, at: "", text: "", type, operation }];
+  const outcome = (lines: HistoryLine[]) => outcomeOf("op-1", 8, lines, cluster("pg"));
   assert.equal(outcome([]), "running");
   assert.equal(outcome(line("switchover-completed", "op-1")), "completed");
   assert.equal(outcome(line("switchover-abandoned", "op-1")), "failed");

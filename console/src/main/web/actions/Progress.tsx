@@ -1,6 +1,6 @@
 import { clusterPath } from "../api/client";
 import { useResource } from "../api/resource";
-import type { Answer, Cluster, EventLine } from "../api/types";
+import type { Answer, Cluster, HistoryLine } from "../api/types";
 import { Loaded, Notice } from "../parts/common";
 import { EventList } from "../parts/EventList";
 import { outcomeOf } from "./actions";
@@ -14,7 +14,7 @@ const OUTCOMES = {
 
 export function Progress({ cluster, answer, onClose }: { cluster: Cluster; answer: Answer; onClose: () => void }) {
   const from = answer.events[0]?.sequence ?? answer.sequence + 1;
-  const lines = useResource<EventLine[]>(clusterPath(cluster.name, "/history", { from }), {
+  const lines = useResource<HistoryLine[]>(clusterPath(cluster.name, "/history", { from }), {
     version: cluster.sequence,
   });
   const { operation } = answer;

@@ -1,4 +1,4 @@
-import type { Cluster, EventLine, OperationExit, RunningOperation } from "../api/types";
+import type { Cluster, HistoryLine, OperationExit, RunningOperation } from "../api/types";
 import { toneOf } from "../fleet/health";
 
 /** A command that the console offers. */
@@ -112,7 +112,7 @@ export type Outcome = "running" | "completed" | "failed" | "unknown";
  * @param lines the events since the command
  * @param started the cluster's sequence number after the command
  */
-export function outcomeOf(operation: string, started: number, lines: EventLine[], cluster: Cluster): Outcome {
+export function outcomeOf(operation: string, started: number, lines: HistoryLine[], cluster: Cluster): Outcome {
   const own = lines.filter((line) => line.operation === operation);
   if (own.some(({ type }) => /-(failed|abandoned)$/.test(type))) return "failed";
   if (own.some(({ type }) => type.endsWith("-completed"))) return "completed";

@@ -1,4 +1,5 @@
 // Every request to the orchestrator. The token is kept for this browser tab and is sent only in the Authorization header.
+import type { Problem } from "./types";
 
 const TOKEN = "matriarch.token";
 const READ_TIMEOUT_MS = 30_000;
@@ -42,7 +43,7 @@ export async function send(path: string, init: RequestInit & { headers?: Record<
     },
   );
   if (response.ok) return response;
-  const problem: { detail?: string } = await response.json().catch(() => ({}));
+  const problem: Partial<Problem> = await response.json().catch(() => ({}));
   const error = new ApiError(problem.detail ?? `HTTP status ${response.status}`, response.status);
   if (response.status === 401) session.dispatchEvent(new CustomEvent("unauthorized", { detail: error }));
   throw error;

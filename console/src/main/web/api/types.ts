@@ -1,229 +1,1800 @@
-// The parts of the schemas in openapi.json that the console reads.
+// Generated from the routes and records of the HTTP API. Do not edit; run: mvn test -Dtest='*ReferenceTest' -Dsurefire.failIfNoSpecifiedTests=false -Dreference.write
 
-export interface Caller {
-  name: string;
-  role: string;
-  operations: string[];
-}
-
-export interface Row {
-  instance: string;
-  host: string;
-  port: number;
-  role: string;
-  state: string;
-  timeline?: number;
-  lag_bytes?: number;
-  note?: string;
-  advice?: string[];
-}
-
-export interface Cluster {
-  name: string;
-  sequence: number;
-  lifecycle: string;
-  paused: boolean;
-  epoch: number;
-  leader?: string;
-  timeline?: number;
-  suspectedSince?: string;
-  standstill?: { sentence: string };
-  operations: { id: string; kind: string; instance?: string; startedAt: string }[];
-  rows: Row[];
-  contents: { shortfalls: { sentence: string }[] };
-}
-
-export interface InstanceDetails {
-  instance: string;
-  reported: boolean;
-  pending_restart: { parameter: string; value: string }[];
-  slots: { name: string; ready: boolean; reason?: string }[];
-  slot_warnings: string[];
-}
-
-export interface Site {
-  cluster: string;
-  role: string;
-  generation: number;
-  peer: string;
-  bothChecked: boolean;
-  streaming: boolean;
-  lagBytes?: number;
-  lagSeconds?: number;
-  token?: string;
-  switchAccepted: boolean;
-  refusals: string[];
-  problems: string[];
-}
-
-export interface Service {
-  service: string;
-  port: number;
-  leads_to: string[];
-}
-
-export interface Backup {
-  instance: string;
-  label: string;
-  type: string;
-  ended_at: string;
-  bytes: number;
-  stored_bytes: number;
-}
-
-export interface InstanceState {
-  spec: { address: string; tags?: { patroni?: { replicatefrom?: string } } };
-  membership: "EXPECTED" | "JOINED" | "LOST";
-  ailment?: string;
-  task?: { kind: string };
-}
-
-/** A cluster as its journal has it. */
-export interface Replayed {
-  sequence: number;
-  state: {
-    lifecycle: string;
-    paused: boolean;
-    epoch: number;
-    settings: { databases: { name: string; owner?: string }[]; named?: Partial<Record<string, string>> };
-    instances: Record<string, InstanceState>;
-    leader?: { instance: string; timeline: number };
-    change?: { kind: string; to?: string };
-    suspicion?: object;
-    standstill?: { sentence: string };
-    standbys: { standbys: string[] };
-    upstream?: { address: string; port: number };
-  };
-}
-
-export interface EventLine {
-  sequence: number;
-  at: string;
-  type: string;
-  text: string;
+/** The body of an abort. */
+export interface AbortRequest {
+  /** Its id or its kind. Not needed if only one operation runs. */
   operation?: string;
-  requested?: string;
+  /** Accept the loss that the operation states, and state that its unreachable hosts are off. */
+  force?: boolean;
 }
 
-export interface OperationExit {
-  command: string;
-  loses: string;
-  abort?: { operation: string; force: boolean };
+/** An instance to add to a cluster. */
+export interface AddInstanceRequest {
+  /** Unique in the cluster. */
+  seq: number;
+  /** IP address or name of the host. */
+  address: string;
+  role?: "replica" | "offline" | "delayed";
 }
 
-export interface RunningOperation {
-  id: string;
-  description: string;
-  phase: string;
-  ageSeconds: number;
-  requestedBy?: string;
-  waitsFor: string;
-  deadline: string;
-  atDeadline: string;
-  overdue: boolean;
-  exits: OperationExit[];
-}
-
+/** The result of an accepted command. */
 export interface Answer {
+  /** ID of the started operation, repeated in the event that ends it; absent if the command has already completed. */
   operation?: string;
+  /** Sequence number of the cluster's latest event after the command. */
   sequence: number;
-  events: { sequence: number }[];
+  /** Events that the command added to the journal. */
+  events: Event[];
+  /** Present if etcd does not have a pause yet, so that agents may still fail over by themselves. */
   warning?: string;
 }
 
+/** A cluster of the inventory, and the answer to its command. */
+export interface AppliedCluster {
+  name: ClusterName;
+  instances: InstanceId[];
+  answer?: Answer;
+  durability?: Durability;
+}
+
+/** The plan or the result of applying an inventory. */
+export interface ApplyAnswer {
+  file: string;
+  /** If true, nothing was changed. */
+  dryRun: boolean;
+  /** Whether the plan contains changes. */
+  changes: boolean;
+  /** In the order in which they are done. */
+  steps: ApplyStep[];
+  /** Remarks on the inventory that are not errors. */
+  notices: ApplyNotice[];
+  /** Every cluster of the file; with `answer` unless this is a dry run or another part has the cluster. */
+  clusters: AppliedCluster[];
+  /** Present if clusters remain to be applied: repeat the request with this as `after`. */
+  continueAfter?: string;
+}
+
+/** A remark on the inventory that is not an error. */
+export interface ApplyNotice {
+  kind: "not-acted-on-yet" | "of-another-module" | "unknown" | "adjusted";
+  path: string;
+  /** Line number, starting at 1; 0 if unknown. */
+  line: number;
+  sentence: string;
+  /** The known key that is closest to an unknown key. */
+  suggestion?: string;
+}
+
+/** An inventory to apply. */
+export interface ApplyRequest {
+  /** File name to use in messages. */
+  file: string;
+  /** The inventory in YAML. */
+  text: string;
+  /** Return the plan without changing anything. */
+  dryRun?: boolean;
+  /** Contents of the files that the inventory refers to, such as database baselines, by name. */
+  files?: Record<string, string>;
+  /** Reject an inventory that contains an unknown key. */
+  strict?: boolean;
+  /** For a large inventory: validate all of it, but apply only the clusters whose names sort after this, for about 30 s. Send the empty string first, then the `continueAfter` of each answer. */
+  after?: string;
+  /** Values of the inventory's env and file lookups and `!vault` values, by their text in the inventory. The server resolves none itself. */
+  secrets?: Record<string, string>;
+}
+
+/** One step of the plan. */
+export interface ApplyStep {
+  cluster: ClusterName;
+  kind: "register-cluster" | "add-instance" | "change-settings" | "change-passwords" | "repair" | "drop" | "restart" | "drift" | "promote" | "change-instance" | "change-own-settings" | "keep-undeclared" | "unchanged";
+  changes: boolean;
+  sentence: string;
+}
+
+/** A backup in a repository, and the instance that reported it. */
+export interface Backup {
+  /** On whose host it was found; the primary if the repository is a bucket. */
+  instance: InstanceId;
+  /** pgBackRest backup label. */
+  label: string;
+  type: "full" | "diff" | "incr";
+  started_at: string;
+  ended_at: string;
+  /** Size of the database. */
+  bytes: number;
+  /** Size added to the repository. */
+  stored_bytes: number;
+  /** Start of the WAL needed to restore the backup. */
+  wal_start: string;
+  /** Earliest point that can be restored from the backup. */
+  wal_stop: string;
+}
+
+/** A backup to take. */
+export interface BackupRequest {
+  /** Backup type: full, differential or incremental (default: `incr`). */
+  type?: "full" | "diff" | "incr";
+}
+
+/** A branch. */
+export interface Branch {
+  id: string;
+  cluster: ClusterName;
+  instance: InstanceId;
+  /** `open` once it accepts connections. */
+  phase: string;
+  /** The time of its data. */
+  at: string;
+  host: string;
+  port?: number;
+  /** A libpq URI without user and database. */
+  connection?: string;
+  expires_at?: string;
+}
+
+export interface BranchRequest {
+  instance?: InstanceId;
+  /** A time with its zone, or an age such as 10m. The present if absent. */
+  at?: string;
+  /** Default: 4 hours. */
+  ttlSeconds?: number;
+  port?: number;
+  /** Answer with the plan, and start nothing. */
+  dryRun?: boolean;
+}
+
+/** The CA as its clients need it. */
+export interface Ca {
+  /** The trusted root certificates in PEM. */
+  pem: string;
+  /** When the issuing CA expires. */
+  notAfter: string;
+}
+
+/** Who the caller is and what it may do. */
+export interface Caller {
+  /** The token's name, `config-token`, or `anonymous` where no token is required. */
+  name: string;
+  role: Role;
+  /** Absent for all clusters. */
+  clusters?: ClusterName[];
+  expires?: string;
+  /** Whether the server denies requests without a token. */
+  tokenRequired: boolean;
+  /** What the caller may request for its clusters, such as `POST /v1/clusters/{name}/pause`. */
+  operations: string[];
+}
+
+/** The verdict on one instance. */
 export interface Candidate {
-  instance: string;
+  instance: InstanceId;
   verdict: "chosen" | "eligible" | "rejected";
   reason: string;
   lsn?: string;
+  timeline?: number;
   lag_bytes?: number;
+  /** How old its last report was. */
+  report_age_seconds?: number;
 }
 
-export interface Risk {
-  cluster: string;
-  level: "ok" | "warning" | "critical" | "unknown";
-  successor?: string;
-  outage_seconds?: number;
-  loss_bytes?: number;
-  loss_at_most_bytes?: number;
-  rto_seconds?: number;
-  rpo_bytes?: number;
-  findings: { code: string; severity: "critical" | "warning"; message: string }[];
-  last_proof?: { at: string; age_seconds: number; backup: string; bytes: number; restore_seconds: number };
+export interface CheckRequest {
+  /** All members if absent. */
+  instance?: InstanceId;
+  /** Answer with the plan, and start nothing. */
+  dryRun?: boolean;
 }
 
-export interface Fact {
-  text: string;
-  age_seconds: number;
+/** A cluster and the current state of its instances. */
+export interface Cluster {
+  name: ClusterName;
+  /** Sequence number of the latest event; also the ETag. */
+  sequence: number;
+  lifecycle: "unknown" | "managed" | "leaving" | "removed";
+  /** Whether automatic failover is suspended. */
+  paused: boolean;
+  epoch: number;
+  leader?: InstanceId;
+  timeline?: number;
+  leaderSince?: string;
+  suspectedSince?: string;
+  /** Why failover is blocked although the primary is suspected of failure. */
+  standstill?: Standstill;
+  /** Operations in progress. */
+  operations: Operation[];
+  /** Observed state of the instances; can change without an event. */
+  rows: Row[];
+  /** Result of applying the declared roles, databases, privileges and access rules. */
+  contents: Contents;
 }
 
+/** Cluster name: 1 to 63 characters of a-z, A-Z, 0-9 and -, not starting or ending with -. */
+export type ClusterName = string;
+
+/** The result of applying the declared roles, databases, privileges and access rules. */
+export interface Contents {
+  /** The primary, until it has applied the current declaration. */
+  pending: InstanceId[];
+  /** Objects that could not be applied, on any instance; they are retried periodically. */
+  shortfalls: Shortfall[];
+}
+
+/** A decision of the failover policy. */
 export interface Decision {
+  /** The event that records it; absent for a forecast. */
   sequence?: number;
   at: string;
-  target?: string;
+  /** The instance whose agent decided; absent if an orchestrator did. */
+  agent?: InstanceId;
+  action: "none" | "wait" | "refuse" | "restart" | "detach" | "promote" | "switch-over";
+  target?: InstanceId;
+  /** Why it waits or refuses, as a stable word. */
+  code?: string;
   headline: string;
   reason: string;
   evidence: Fact[];
   candidates: Candidate[];
   possible_loss?: string;
+  /** Whether `what_if` can repeat it. */
+  inputs_recorded: boolean;
 }
 
-export interface Preview {
-  accepted: boolean;
-  decision: Decision;
-  warnings: string[];
+/** One part in which the two states differ. */
+export interface Difference {
+  /** A JSON pointer. */
+  path: string;
+  /** As JSON; empty when the part is absent. */
+  live: string;
+  /** As JSON; empty when the part is absent. */
+  replayed: string;
 }
 
-export interface Incident {
-  id: number;
-  last_sequence: number;
-  kind: string;
-  outcome: string;
-  summary: string;
-  started_at: string;
-  old_primary: string;
-  new_primary?: string;
-  decided_by: string[];
-  rto_seconds: number;
-  rpo_bytes: number;
-  outage: { seconds: number; confirmed: boolean; within_rto: boolean };
-  loss: { text: string; within_rpo?: boolean };
-  requested?: string;
+export interface DrillRequest {
+  instance?: InstanceId;
+  backup?: "newest" | "oldest";
+  repository?: number;
+  /** Answer with the plan, and start nothing. */
+  dryRun?: boolean;
 }
 
-export interface Phase {
-  name: string;
-  description: string;
-  offset_seconds: number;
-  seconds: number;
-  outage: boolean;
+/** The body of a command that has no other option. */
+export interface DryRunRequest {
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
 }
 
-export interface WhatIf {
-  result: "same" | "different" | "unanswerable";
-  summary: string;
-  decisions: { sequence: number; result: string; recorded: string; decision?: Decision; reason?: string }[];
-  notes: string[];
+/** What a failover of a cluster may cost, as declared. */
+export interface Durability {
+  mode: "quorum" | "async";
+  rpoBytes: number;
+  rtoSeconds: number;
 }
 
+/** A journal event; its other fields depend on its type. */
+export interface Event {
+  sequence: number;
+  /** Event type, such as `failover-started`. */
+  type: string;
+  at: string;
+  /** Name of the token whose command recorded the event. */
+  caller?: string;
+  /** IP address that the command came from. */
+  callerAddress?: string;
+  /** The `reason` given with the command. */
+  callerReason?: string;
+  [field: string]: unknown;
+}
+
+/** An event as a sentence. */
+export interface EventLine {
+  sequence: number;
+  at: string;
+  type: string;
+  text: string;
+}
+
+/** A page of a cluster's journal. */
+export interface Events {
+  cluster: ClusterName;
+  events: Event[];
+  /** Sequence number to request next. */
+  next: number;
+}
+
+/** One incident in full. */
 export interface Explanation {
+  cluster: ClusterName;
+  /** Absent if the cluster has had none; all lists but `notes` are empty then. */
   incident?: Incident;
-  trigger?: { text: string; evidence: Fact[] };
+  trigger?: Trigger;
+  /** Set for a failure after which no other instance has become primary. */
   why_no_failover?: string;
   phases: Phase[];
   decisions: Decision[];
-  quarantine: { instance: string; directory: string; transactions?: number; command?: string }[];
+  quarantine: QuarantinedWal[];
   events: EventLine[];
+  /** What the record does not tell, and what to do next. */
   notes: string[];
   what_if?: WhatIf;
 }
 
-export interface Sla {
+/** An observation, and its age at the decision. */
+export interface Fact {
+  text: string;
+  /** How long before the decision it was reported; for the leader key and a silent agent, how long that had been so. */
+  age_seconds: number;
+}
+
+/** The options of a failover. */
+export interface FailoverRequest {
+  /** Replica to promote (default: the most advanced eligible replica). */
+  candidate?: InstanceId;
+  /** Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first. */
+  force?: boolean;
+}
+
+/** A condition that would prevent or impair a failover or a restore. */
+export interface Finding {
+  code: string;
+  /** `critical` if it prevents an automatic failover or the writes after it, else `warning`. */
+  severity: "critical" | "warning";
+  message: string;
+}
+
+/** The plan of an adoption or a release. */
+export interface Handover {
+  cluster: ClusterName;
+  dryRun: boolean;
+  /** A line for each instance. */
+  members: string[];
+  /** What is done, in order. */
+  steps: string[];
+  /** What behaves differently afterwards. */
+  notes: string[];
+  /** Absent in a dry run. */
+  answer?: Answer;
+}
+
+/** An event as the sentence that `matriarch events` prints. */
+export interface HistoryLine {
+  sequence: number;
+  at: string;
+  type: string;
+  /** For people; the wording may change. */
+  text: string;
+  /** ID of the operation that the event belongs to. */
+  operation?: string;
+  /** By whom and why, if a command caused the event. */
+  requested?: string;
+}
+
+/** A period in which the primary failed, was suspected, or was changed or restarted on purpose. */
+export interface Incident {
+  /** Sequence number of its first event. */
+  id: number;
+  last_sequence: number;
+  kind: "failure" | "manual-failover" | "switchover" | "restart" | "restore" | "promotion" | "upgrade" | "rollback" | "commit-wait" | "writes-refused" | "site-switch" | "site-promotion" | "site-fence";
+  /** `interrupted` means by a removal or an adoption. */
+  outcome: "in-progress" | "failed-over" | "switched-over" | "restarted" | "recovered" | "restored" | "promoted" | "aborted" | "interrupted" | "upgraded" | "rolled-back" | "fenced";
+  summary: string;
+  started_at: string;
+  /** Absent while it is in progress. */
+  ended_at?: string;
+  old_primary: InstanceId;
+  /** Absent unless another instance became primary. */
+  new_primary?: InstanceId;
+  /** `orchestrator`, or the instances whose agents decided. */
+  decided_by: string[];
+  /** By whom and why, where a command began or decided it. */
+  requested?: string;
+  /** `pg_rto` when it began. */
+  rto_seconds: number;
+  /** `pg_rpo` when it began. */
+  rpo_bytes: number;
+  outage: Outage;
+  loss: Loss;
+}
+
+/** What an instance reports of its parameters and replication slots. */
+export interface InstanceDetails {
+  instance: InstanceId;
+  /** False if the instance has sent no report; its lists are then empty. */
+  reported: boolean;
+  /** Parameters that take effect after a restart. */
+  pending_restart: PendingParameter[];
+  /** Replication slots other than those of members. */
+  slots: Slot[];
+  /** Slots that were lost in a promotion, or that retain WAL for no consumer. */
+  slot_warnings: string[];
+}
+
+/** Instance name: `<cluster>-<seq>`. */
+export type InstanceId = string;
+
+/** WAL of the old primary that the new one lacks. */
+export interface Loss {
+  /** Known to be missing at the decision. */
+  known_bytes?: number;
+  /** Absent where nothing bounds it. */
+  at_most_bytes?: number;
+  /** From the point of divergence to the last commit in quarantined WAL. */
+  committed_bytes?: number;
+  /** Committed transactions in quarantined WAL. */
+  transactions?: number;
+  /** Absent where the record cannot tell. */
+  within_rpo?: boolean;
+  text: string;
+}
+
+/** The body of a major upgrade. */
+export interface MajorUpgradeRequest {
+  /** The major version. */
+  to: number;
+  /** The standby to keep on the old version; chosen automatically if absent. */
+  fallback?: InstanceId;
+  /** Keep no standby on the old version. */
+  noFallback?: boolean;
+  /** End after the rehearsal. */
+  dryRun?: boolean;
+  /** Accept the loss of the replication slots that cannot carry over. */
+  dropSlots?: boolean;
+}
+
+/** The options of a minor upgrade. */
+export interface MinorUpgradeRequest {
+  /** When to start: a time with a UTC offset, or a delay such as `+90min`. */
+  at?: string;
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
+}
+
+/** No body, or an empty object. */
+export type Nothing = Record<string, never>;
+
+/** An operation in progress. */
+export interface Operation {
+  id: string;
+  kind: "bootstrap" | "failover" | "switchover" | "remove-cluster" | "adoption" | "release" | "revocation" | "rolling-restart" | "minor-upgrade" | "major-upgrade" | "major-upgrade-unconfirmed" | "restart" | "reinit" | "remove" | "remove-with-data" | "backup-full" | "backup-diff" | "backup-incr" | "restore";
+  /** The instance that is promoted, fenced or worked on. */
+  instance?: InstanceId;
+  startedAt: string;
+}
+
+/** A command that ends an operation. */
+export interface OperationExit {
+  command: string;
+  loses: string;
+  /** Its request, if it is an abort. */
+  abort?: AbortRequest;
+}
+
+/** For how long writes were not possible, at most. */
+export interface Outage {
+  /** Absent if writes were not interrupted. */
+  started_at?: string;
+  seconds: number;
+  /** False if only the contact with the primary's agent was lost, so that clients may have noticed nothing. */
+  confirmed: boolean;
+  within_rto: boolean;
+}
+
+/** The body of a pause. */
+export interface PauseRequest {
+  /** Also stop the agents from starting or reconfiguring PostgreSQL until resume. Each agent confirms in the note of its row. */
+  handsOff?: boolean;
+}
+
+export interface PendingParameter {
+  parameter: string;
+  /** The value in force until the restart. */
+  value: string;
+}
+
+/** One bar of a waterfall. Phases follow each other without a gap. */
+export interface Phase {
+  name: "detect" | "wait" | "fence" | "confirm" | "refused" | "restart" | "detach" | "promote" | "first-write" | "checkpoint" | "stop";
+  description: string;
+  /** Since the incident began. */
+  offset_seconds: number;
+  seconds: number;
+  /** Whether it counts towards the outage. */
+  outage: boolean;
+}
+
+/** What `switchover` or `failover` would do now. */
+export interface Preview {
+  cluster: ClusterName;
+  primary?: InstanceId;
+  /** False if it would be refused; `decision` then has the code and the reason. */
+  accepted: boolean;
+  /** In quorum mode, the one that would follow once the reachable standbys have detached. */
+  decision: Decision;
+  warnings: string[];
+}
+
+/** RFC 9457 problem details. */
+export interface Problem {
+  /** `urn:matriarch:problem:` followed by the code. */
+  type: string;
+  title: string;
+  /** The HTTP status. */
+  status: number;
+  /** Human-readable explanation. */
+  detail: string;
+  /** Request path. */
+  instance: string;
+  /** Stable, machine-readable error code. */
+  code: string;
+  /** All validation errors in the input. */
+  errors?: Violation[];
+}
+
+/** The last drill that passed. */
+export interface Proof {
+  /** When the last drill that passed has ended. */
+  at: string;
+  age_seconds: number;
+  backup: string;
+  bytes: number;
+  wal_bytes: number;
+  /** To copy the backup and replay the WAL. */
+  restore_seconds: number;
+}
+
+/** WAL that an instance discarded in order to rejoin. */
+export interface QuarantinedWal {
+  instance: InstanceId;
+  directory: string;
+  timeline: number;
+  from_lsn?: string;
+  to_lsn?: string;
+  /** Number of committed transactions; absent if the agent could not tell. */
+  transactions?: number;
+  /** The first ten. */
+  listed: Transaction[];
+  last_commit_at?: string;
+  /** A pg_waldump command that prints its records on that host. */
+  command?: string;
+}
+
+/** What can be restored, by the repositories as they are now. */
+export interface Recovery {
+  ranges: RestorableRange[];
+  /** Oldest first, unusable ones included. */
+  backups: StoredBackup[];
+  /** The hosts and repositories that could not be read. */
+  problems: string[];
+}
+
+/** The options of a release; both are false by default. */
+export interface ReleaseRequest {
+  /** Restore, start and resume the Patroni that the cluster was adopted from. */
+  toPatroni?: boolean;
+  /** Only examine the hosts. */
+  dryRun?: boolean;
+}
+
+export interface ReplayedAccessRule {
+  title: string;
+  scope: ReplayedAccessRuleScope;
+  lines: ReplayedAccessRuleLine[];
+}
+
+export interface ReplayedAccessRuleLine {
+  type: string;
+  databases: string;
+  users: string;
+  address?: string;
+  method: string;
+}
+
+export type ReplayedAccessRuleScope = "EVERYWHERE" | "ON_THE_PRIMARY" | "ON_REPLICAS" | "ON_OFFLINE_INSTANCES" | "ON_DELAYED_INSTANCES";
+
+export interface ReplayedAccessSpec {
+  rules: ReplayedAccessRule[];
+  exhaustive: boolean;
+}
+
+export interface ReplayedAdoption {
+  pending: boolean;
+  replacesUntil?: string;
+}
+
+export interface ReplayedBackupOptions {
+  archiveTimeout?: string;
+  drills: ReplayedDrillSpec;
+  global: Record<string, string>;
+  repository: Record<string, string>;
+  second: Record<string, string>;
+  secretRevisions: Record<string, number>;
+}
+
+export interface ReplayedBackupSchedule {
+  entries: ReplayedBackupScheduleEntry[];
+}
+
+export interface ReplayedBackupScheduleEntry {
+  times: string;
+  type: ReplayedBackupType;
+}
+
+export interface ReplayedBackupSpec {
+  directory?: string;
+  retainedFull: number;
+  retainedByDays: boolean;
+  schedule?: ReplayedBackupSchedule;
+  s3?: ReplayedS3Spec;
+  bundles?: ReplayedBundleSpec;
+  cipherRevision?: number;
+  first?: boolean;
+  more?: ReplayedBackupOptions;
+}
+
+export type ReplayedBackupType = "FULL" | "DIFF" | "INCR";
+
+export interface ReplayedBalancerSpec {
+  statsPort: number;
+}
+
+export interface ReplayedBundleSpec {
+  limitBytes?: number;
+  sizeBytes?: number;
+}
+
+export interface ReplayedClusterSettings {
+  rto: string;
+  rpoBytes: number;
+  namespace: string;
+  port: number;
+  restPort: number;
+  majorVersion?: number;
+  checksums: boolean;
+  encoding: string;
+  locale: string;
+  parameters: Record<string, string>;
+  roles: ReplayedRoleSpec[];
+  databases: ReplayedDatabaseSpec[];
+  etcdEndpoints: string[];
+  periphery?: ReplayedPeriphery;
+  interior?: ReplayedInterior;
+  safeguard?: boolean;
+  named?: Record<string, string>;
+}
+
+export interface ReplayedClusterState {
+  name: ClusterName;
+  lifecycle: ReplayedLifecycle;
+  settings: ReplayedClusterSettings;
+  instances: Record<string, ReplayedInstanceState>;
+  epoch: number;
+  leader?: ReplayedLeadership;
+  change?: ReplayedLeadershipChange;
+  suspicion?: ReplayedSuspicion;
+  standstill?: ReplayedStandstill;
+  paused: boolean;
+  system?: string;
+  former?: string;
+  removal?: ReplayedRemoval;
+  standbys: ReplayedStandbySet;
+  rollout?: ReplayedRollout;
+  upstream?: ReplayedUpstreamSpec;
+  spentTimeline?: number;
+  handsOff?: boolean;
+  adoption?: ReplayedAdoption;
+  imported?: ReplayedLogPosition;
+  rotation?: ReplayedPasswordRotation;
+  schedules?: ReplayedSchedule[];
+  handover?: ReplayedHandover;
+  majorUpgrade?: ReplayedMajorUpgrade;
+  siteSwitch?: ReplayedSiteSwitch;
+}
+
+export interface ReplayedDatabaseDetails {
+  parameters: Record<string, string>;
+  extensionSchemas: Record<string, string>;
+  connect?: boolean;
+  collation?: string;
+  characterType?: string;
+  template?: boolean;
+  absent?: ReplayedDatabaseDetailsAbsent;
+  guests?: string[];
+  open?: boolean;
+  provider?: ReplayedDatabaseDetailsLocaleProvider;
+  schemaOwners?: Record<string, string>;
+  creation?: ReplayedDatabaseDetailsCreation;
+}
+
+export interface ReplayedDatabaseDetailsAbsent {
+  schemas: string[];
+  extensions: string[];
+}
+
+export interface ReplayedDatabaseDetailsCreation {
+  strategy?: ReplayedDatabaseDetailsCreationStrategy;
+  tablespace?: string;
+  baseline?: string;
+}
+
+export type ReplayedDatabaseDetailsCreationStrategy = "WAL_LOG" | "FILE_COPY";
+
+export interface ReplayedDatabaseDetailsLocaleProvider {
+  kind: ReplayedDatabaseDetailsLocaleProviderKind;
+  locale?: string;
+  rules?: string;
+}
+
+export type ReplayedDatabaseDetailsLocaleProviderKind = "ICU" | "BUILTIN";
+
+export interface ReplayedDatabaseSpec {
+  name: string;
+  owner?: string;
+  template?: string;
+  encoding?: string;
+  locale?: string;
+  connectionLimit: number;
+  revokeConnect: boolean;
+  schemas: string[];
+  extensions: string[];
+  comment?: string;
+  details?: ReplayedDatabaseDetails;
+}
+
+export type ReplayedDeclaredRole = "primary" | "replica" | "offline" | "delayed";
+
+export interface ReplayedDefaultPrivilege {
+  privileges: string[];
+  objects: ReplayedDefaultPrivilegeObjects;
+  grantee: string;
+}
+
+export type ReplayedDefaultPrivilegeObjects = "SCHEMAS" | "TABLES" | "SEQUENCES" | "FUNCTIONS" | "TYPES";
+
+export interface ReplayedDnsSpec {
+  suffix: string;
+  target: ReplayedDnsSpecTarget;
+  fixed?: string;
+}
+
+export type ReplayedDnsSpecTarget = "AUTO" | "LEADER" | "FIXED" | "NOWHERE";
+
+export interface ReplayedDrillSpec {
+  schedule?: string;
+  assertions: ReplayedDrillSpecAssertion[];
+}
+
+export interface ReplayedDrillSpecAssertion {
+  database: string;
+  sql: string;
+}
+
+export interface ReplayedFarewell {
+  kind: ReplayedFarewellKind;
+  name: string;
+  since?: string;
+}
+
+export type ReplayedFarewellKind = "DATABASE" | "ROLE";
+
+export interface ReplayedHandover {
+  operation: string;
+  kind: ReplayedHandoverKind;
+  step: ReplayedHandoverStep;
+  moved: InstanceId[];
+  problem?: string;
+  startedAt: string;
   since: string;
+}
+
+export type ReplayedHandoverKind = "FROM_PATRONI" | "FROM_REPLICATION" | "TO_PATRONI" | "TO_REPLICATION";
+
+export type ReplayedHandoverStep = "INSTALL" | "PAUSE_PATRONI" | "VERIFY" | "PREPARE" | "START_STANDBY_AGENTS" | "START_PRIMARY_AGENT" | "MOVE_STANDBY" | "MANAGE_PRIMARY" | "DROP_SLOTS" | "UNDO" | "SUSPEND" | "STOP_AGENTS" | "RESTORE_PATRONI" | "START_PATRONI" | "RESUME_PATRONI";
+
+export interface ReplayedHostLine {
+  address: string;
+  names: string[];
+}
+
+export interface ReplayedInstanceSpec {
+  id: InstanceId;
+  address: string;
+  role: ReplayedDeclaredRole;
+  tags?: ReplayedInstanceTags;
+  own?: ReplayedOwnSettings;
+}
+
+export interface ReplayedInstanceState {
+  spec: ReplayedInstanceSpec;
+  membership: ReplayedMembership;
+  since: string;
+  ailment?: string;
+  task?: ReplayedInstanceTask;
+  lastRebuild?: string;
+  integrity?: ReplayedIntegrityState;
+  lastDiskStep?: string;
+}
+
+export interface ReplayedInstanceTags {
+  offlineQuery: boolean;
+  weight: number;
+  patroni?: ReplayedPatroniTags;
+  delay?: string;
+  zone?: string;
+}
+
+export interface ReplayedInstanceTask {
+  operation: string;
+  kind: ReplayedTaskKind;
+  startedAt: string;
+  restoration?: ReplayedRestoration;
+}
+
+export interface ReplayedIntegrityState {
+  jobs: ReplayedIntegrityStateRunningJob[];
+  lastDrill?: ReplayedIntegrityStateDrillRecord;
+  lastPassedDrill?: ReplayedIntegrityStateDrillRecord;
+  pageDamage?: ReplayedIntegrityStateFinding;
+  gaps: ReplayedIntegrityStateFinding[];
+  outdatedSystem?: string;
+  switchoverAt?: string;
+}
+
+export interface ReplayedIntegrityStateDrillRecord {
+  oldest: boolean;
+  repository: number;
+  result: ReplayedJobResult;
+  at: string;
+}
+
+export interface ReplayedIntegrityStateFinding {
+  what: string;
+  at: string;
+}
+
+export interface ReplayedIntegrityStateOpenBranch {
+  port: number;
+  expiresAt: string;
+}
+
+export interface ReplayedIntegrityStateRunningJob {
+  job: ReplayedSideJob;
+  open?: ReplayedIntegrityStateOpenBranch;
+}
+
+export interface ReplayedInterior {
+  privileges: ReplayedDefaultPrivilege[];
+  farewells: ReplayedFarewell[];
+  access?: ReplayedAccessSpec;
+  origin?: ReplayedOrigin;
+  upstream?: ReplayedUpstreamSpec;
+  tuning?: ReplayedTuningSpec;
+  replicator?: string;
+}
+
+export interface ReplayedJobResult {
+  took: string;
+  restored?: ReplayedJobResultRestored;
+  findings: string[];
+  failure?: string;
+  port?: number;
+}
+
+export interface ReplayedJobResultRestored {
+  backup: string;
+  bytes: number;
+  walBytes: number;
+  copying: string;
+  replaying: string;
+}
+
+export interface ReplayedLeadership {
+  instance: InstanceId;
+  epoch: number;
+  timeline: number;
+  since: string;
+  begins?: string;
+  unfinished?: ReplayedLeadershipChange;
+}
+
+export type ReplayedLeadershipChange = ReplayedLeadershipChangeBootstrap | ReplayedLeadershipChangeRevocation | ReplayedLeadershipChangeFailover | ReplayedLeadershipChangeSwitchover;
+
+export interface ReplayedLeadershipChangeBootstrap {
+  kind: "bootstrap";
+  operation: string;
+  epoch: number;
+  to: InstanceId;
+  startedAt: string;
+}
+
+export interface ReplayedLeadershipChangeFailover {
+  kind: "failover";
+  operation: string;
+  epoch: number;
+  from?: InstanceId;
+  to: InstanceId;
+  failedAt: string;
+  suspectedAt: string;
+  startedAt: string;
+  revokedAt?: number;
+  restored?: ReplayedRestoration;
+  shared?: ReplayedSharedWal;
+  received?: string;
+  affirmedAt?: number;
+}
+
+export interface ReplayedLeadershipChangeRevocation {
+  kind: "revocation";
+  operation: string;
+  epoch: number;
+  from: InstanceId;
+  standbys: ReplayedStandbyRecord;
+  recordedAt: number;
+  failedAt: string;
+  suspectedAt: string;
+  startedAt: string;
+}
+
+export interface ReplayedLeadershipChangeStoppedAt {
+  endOfWal: string;
+  at: string;
+}
+
+export interface ReplayedLeadershipChangeSwitchover {
+  kind: "switchover";
+  operation: string;
+  epoch: number;
+  from: InstanceId;
+  to: InstanceId;
+  startedAt: string;
+  preparedAt?: string;
+  stoppedAt?: ReplayedLeadershipChangeStoppedAt;
+}
+
+export type ReplayedLifecycle = "UNKNOWN" | "MANAGED" | "LEAVING" | "REMOVED";
+
+export interface ReplayedListenSpec {
+  addresses: string[];
+}
+
+export interface ReplayedLogPosition {
+  base: number;
+  number: number;
+}
+
+export interface ReplayedLogsSpec {
+  endpoint: string;
+  metricsPort: number;
+}
+
+export type ReplayedMaintenance = ReplayedMaintenanceSwitchover | ReplayedMaintenanceRestart | ReplayedMaintenanceRollingRestart | ReplayedMaintenanceReload;
+
+export interface ReplayedMaintenanceReload {
+  kind: "reload";
+  instance: InstanceId;
+}
+
+export interface ReplayedMaintenanceRestart {
+  kind: "restart";
+  instance: InstanceId;
+  pending: boolean;
+  below?: number;
+  primary?: boolean;
+}
+
+export interface ReplayedMaintenanceRollingRestart {
+  kind: "rolling-restart";
+  scope: ReplayedRestartScope;
+}
+
+export interface ReplayedMaintenanceSwitchover {
+  kind: "switchover";
+  from?: InstanceId;
+  to?: InstanceId;
+}
+
+export interface ReplayedMajorUpgrade {
+  id: string;
+  operation: string;
+  plan: ReplayedUpgradePlan;
+  phase: ReplayedUpgradePhase;
+  since: string;
+  oldSystem: string;
+  pooler: InstanceId;
+  held: InstanceId[];
+  orders: Record<string, ReplayedUpgradeStep>;
+  results: Record<string, ReplayedStepResult>;
+  endOfWal?: string;
+  upgraded?: ReplayedUpgradedData;
+  failure?: string;
+}
+
+export type ReplayedMembership = "EXPECTED" | "JOINED" | "LOST";
+
+export interface ReplayedMetricsSpec {
+  postgresPort?: number;
+  poolerPort?: number;
+  logsPort?: number;
+}
+
+export interface ReplayedOrigin {
+  cluster: ClusterName;
+  restoration: ReplayedRestoration;
+}
+
+export interface ReplayedOwnSettings {
+  parameters?: Record<string, string>;
+  access?: ReplayedAccessSpec;
+  accessToPooler?: ReplayedAccessSpec;
+  named?: Record<string, string>;
+}
+
+export interface ReplayedPasswordRotation {
+  step: ReplayedPasswordRotationStep;
+  runningSince?: string;
+}
+
+export interface ReplayedPasswordRotationStep {
+  operation: string;
+  roles: string[];
+  switched: boolean;
+}
+
+export interface ReplayedPatroniTags {
+  nofailover: boolean;
+  noloadbalance: boolean;
+  nosync: boolean;
+  clonefrom: boolean;
+  replicatefrom?: InstanceId;
+  priority?: number;
+  others?: Record<string, string>;
+  typed?: string[];
+}
+
+export interface ReplayedPeriphery {
+  services: ReplayedServiceSpec[];
+  balancer?: ReplayedBalancerSpec;
+  virtualAddress?: ReplayedVirtualAddressSpec;
+  metrics?: ReplayedMetricsSpec;
+  backups?: ReplayedBackupSpec;
+  pooler?: ReplayedPoolerSpec;
+  logs?: ReplayedLogsSpec;
+  dns?: ReplayedDnsSpec;
+  listen?: ReplayedListenSpec;
+  extensions?: string[];
+  names?: ReplayedHostLine[];
+}
+
+export type ReplayedPoolMode = "session" | "transaction" | "statement";
+
+export interface ReplayedPoolerSpec {
+  port: number;
+  mode: ReplayedPoolMode;
+  databases: ReplayedPoolerSpecPooledDatabase[];
+  users: ReplayedPoolerSpecPooledUser[];
+  access?: ReplayedAccessSpec;
+  encryption?: ReplayedPoolerSpecEncryption;
+}
+
+export type ReplayedPoolerSpecEncryption = "disabled" | "offered" | "required";
+
+export interface ReplayedPoolerSpecPooledDatabase {
+  name: string;
+  mode?: ReplayedPoolMode;
+  size?: number;
+  least?: number;
+  reserve?: number;
+  most?: number;
+  asker?: string;
+}
+
+export interface ReplayedPoolerSpecPooledUser {
+  name: string;
+  mode?: ReplayedPoolMode;
+  most?: number;
+}
+
+export type ReplayedRecoveryTarget = ReplayedRecoveryTargetMoment | ReplayedRecoveryTargetPosition | ReplayedRecoveryTargetTransaction | ReplayedRecoveryTargetRestorePoint | ReplayedRecoveryTargetEndOfBackup | ReplayedRecoveryTargetEndOfWal;
+
+export interface ReplayedRecoveryTargetEndOfBackup {
+  kind: "immediate";
+}
+
+export interface ReplayedRecoveryTargetEndOfWal {
+  kind: "latest";
+}
+
+export interface ReplayedRecoveryTargetMoment {
+  kind: "time";
+  at: string;
+}
+
+export interface ReplayedRecoveryTargetPosition {
+  kind: "lsn";
+  lsn: string;
+}
+
+export interface ReplayedRecoveryTargetRestorePoint {
+  kind: "name";
+  name: string;
+}
+
+export interface ReplayedRecoveryTargetTransaction {
+  kind: "xid";
+  xid: number;
+}
+
+export interface ReplayedRemoval {
+  operation: string;
+  deleteData: boolean;
+  startedAt: string;
+}
+
+export interface ReplayedRestartPlan {
+  scope: ReplayedRestartScope;
+  standbys: InstanceId[];
+  primary?: InstanceId;
+  inPlace: boolean;
+  version?: number;
+  warnings: string[];
+}
+
+export type ReplayedRestartScope = "ALL" | "PENDING" | "OUTDATED";
+
+export interface ReplayedRestoration {
+  target: ReplayedRecoveryTarget;
+  backup?: string;
+  timeline?: number;
+  exclusive: boolean;
+  source?: ReplayedRestorationSource;
+}
+
+export interface ReplayedRestorationSource {
+  system: string;
+  majorVersion: number;
+}
+
+export interface ReplayedRoleDetails {
+  parameters: Record<string, string>;
+  expireInDays?: number;
+  validUntil?: string;
+  revoked?: string[];
+  grants?: ReplayedRoleDetailsGrant[];
+}
+
+export interface ReplayedRoleDetailsGrant {
+  role: string;
+  admin?: boolean;
+  set?: boolean;
+  inherit?: boolean;
+}
+
+export interface ReplayedRoleSpec {
+  name: string;
+  passwordRevision: number;
+  login: boolean;
+  superuser: boolean;
+  createDatabase: boolean;
+  createRole: boolean;
+  inherit: boolean;
+  replication: boolean;
+  bypassRowSecurity: boolean;
+  connectionLimit: number;
+  memberOf: string[];
+  comment?: string;
+  details?: ReplayedRoleDetails;
+}
+
+export interface ReplayedRollout {
+  operation: string;
+  startedAt: string;
+  turns: Record<string, ReplayedRolloutTurn>;
+  restart?: ReplayedRestartPlan;
+}
+
+export interface ReplayedRolloutTurn {
+  operation: string;
+  times: number;
+  at: string;
+  failure?: string;
+}
+
+export interface ReplayedS3Spec {
+  endpoint: string;
+  port?: number;
+  region: string;
+  bucket: string;
+  bucketInPath: boolean;
+  accessKey: string;
+  secretRevision: number;
+  authorities?: string;
+  verified: boolean;
+}
+
+export interface ReplayedSchedule {
+  id: string;
+  what: ReplayedMaintenance;
+  due: string;
+}
+
+export interface ReplayedServiceSpec {
+  suffix: string;
+  address?: string;
+  port: number;
+  destinationPort: number;
+  check: string;
+  selector: string;
+  backup?: string;
+  maxConnections: number;
+  balance: string;
+  options?: string;
+}
+
+export interface ReplayedSharedWal {
+  epoch: number;
+  timeline: number;
+  end: string;
+  complete?: InstanceId[];
+}
+
+export interface ReplayedSideJob {
+  id: string;
+  work: ReplayedSideJobWork;
+  startedAt: string;
+}
+
+export interface ReplayedSideJobBranch {
+  kind: "branch";
+  restoration?: ReplayedRestoration;
+  ttl: string;
+  port?: number;
+}
+
+export interface ReplayedSideJobCheck {
+  kind: "check";
+}
+
+export interface ReplayedSideJobDrill {
+  kind: "drill";
+  oldest: boolean;
+  repository: number;
+  assertions: ReplayedDrillSpecAssertion[];
+}
+
+export type ReplayedSideJobWork = ReplayedSideJobCheck | ReplayedSideJobDrill | ReplayedSideJobBranch;
+
+export interface ReplayedSiteSwitch {
+  operation: string;
+  phase: ReplayedSiteSwitchPhase;
+  since: string;
+  coordinated: boolean;
+  epoch: number;
+  token?: ReplayedSiteToken;
+  abortedBecause?: string;
+}
+
+export type ReplayedSiteSwitchPhase = "CHECKPOINT" | "STOPPING" | "DEMOTED" | "WITHDRAWING" | "FOLLOWING" | "REJOINING" | "CATCHING_UP" | "PROMOTING";
+
+export interface ReplayedSiteToken {
+  operation: string;
+  generation: number;
+  to: ClusterName;
+  system: string;
+  timeline: number;
+  end: string;
+  highestTimeline: number;
+}
+
+export interface ReplayedStandbyRecord {
+  epoch: number;
+  current: ReplayedStandbySet;
+  former: ReplayedStandbySet[];
+}
+
+export interface ReplayedStandbySet {
+  acknowledgements: number;
+  standbys: InstanceId[];
+}
+
+export interface ReplayedStandstill {
+  code: string;
+  sentence: string;
+  since: string;
+}
+
+export interface ReplayedStepResult {
+  step: ReplayedUpgradeStep;
+  failure?: string;
+  notes: string[];
+  lostSlots: string[];
+  upgraded?: ReplayedUpgradedData;
+}
+
+export interface ReplayedSuspicion {
+  lastWellAt: string;
+  since: string;
+  restartOrdered: boolean;
+  triedInVain: InstanceId[];
+  standstills: ReplayedStandstill[];
+}
+
+export type ReplayedTaskKind = "RESTART" | "REINIT" | "REMOVE" | "REMOVE_WITH_DATA" | "BACKUP_FULL" | "BACKUP_DIFF" | "BACKUP_INCR" | "RESTORE";
+
+export interface ReplayedTuningSpec {
+  kind: ReplayedTuningSpecKind;
+  bufferShare: number;
+}
+
+export type ReplayedTuningSpecKind = "oltp" | "olap" | "crit" | "tiny";
+
+export type ReplayedUpgradePhase = "CHECKING" | "REHEARSING" | "STOPPING" | "UPGRADING" | "LINKING" | "STARTING" | "ANALYZING" | "EXTENSIONS" | "BACKUP" | "UNCONFIRMED" | "CONFIRMING" | "ABORTING" | "ROLLING_BACK" | "RESTARTING" | "CLOSING";
+
+export interface ReplayedUpgradePlan {
+  from: number;
+  to: number;
+  primary: InstanceId;
+  fallback?: InstanceId;
+  dryRun: boolean;
+  dropSlots: boolean;
+}
+
+export type ReplayedUpgradeStep = "CHECK" | "REHEARSE" | "UPGRADE" | "VERIFY" | "LINK" | "DISCARD" | "UNDO" | "SET_ASIDE" | "ANALYZE" | "EXTENSIONS" | "CLEAN";
+
+export interface ReplayedUpgradedData {
+  system: string;
+  checkpoint: string;
+  archiveBytes: number;
+  archiveSha256: string;
+}
+
+export interface ReplayedUpstreamSpec {
+  address: string;
+  port: number;
+  delay?: string;
+}
+
+export interface ReplayedVirtualAddressSpec {
+  address: string;
+  prefixLength: number;
+  networkInterface?: string;
+}
+
+/** One decision, repeated with other settings. */
+export interface Rerun {
+  sequence: number;
+  /** `different` if the action or the promoted instance differs. */
+  result: "same" | "different" | "unanswerable";
+  /** Headline of the recorded decision. */
+  recorded: string;
+  /** What would have been decided; absent if unanswerable. */
+  decision?: Decision;
+  /** Why it is unanswerable. */
+  reason?: string;
+}
+
+/** A restart of one instance, or a rolling restart of all. */
+export interface RestartRequest {
+  /** Instance to restart; required unless `rolling` is true. */
+  instance?: InstanceId;
+  /** Restart the standbys one at a time, then the primary after a switchover. */
+  rolling?: boolean;
+  /** Only instances with a pending restart. If there is none, the answer has no events. */
+  pending?: boolean;
+  /** When to start: a time with a UTC offset, or a delay such as `+90min`. */
+  at?: string;
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
+}
+
+export interface RestorableRange {
+  from: string;
+  until: string;
+  timeline: number;
+  major_version: number;
+  /** repo1, repo2, or former-HASH for one that is no longer declared. */
+  repository: string;
+  /** A host that can read it. */
+  instance: InstanceId;
+}
+
+/** What a restore would do. */
+export interface RestorePlan {
+  cluster: ClusterName;
+  target: string;
+  /** Where it would run, and the primary afterwards. */
+  instance: InstanceId;
+  /** repo1, repo2, or former-HASH for one that is no longer declared. */
+  repository: string;
+  backup: string;
+  timeline: number;
+  major_version: number;
+  bytes: number;
+  wal_bytes: number;
+  expected_seconds: number;
+  /** The basis of `expected_seconds`, in words. */
+  estimated_from: string;
+  /** What the restore discards, as a sentence. */
+  discards: string;
+  warnings: string[];
+}
+
+/** A point-in-time recovery. */
+export interface RestoreRequest {
+  /** Kind of recovery target. `immediate` stops as soon as the backup is consistent; `latest` recovers to the end of the WAL archive. */
+  to: "time" | "lsn" | "xid" | "name" | "immediate" | "latest";
+  /** Timestamp with time zone, LSN, transaction ID or restore point name; omit for `immediate` and `latest`. */
+  target?: string;
+  /** Label of the backup to restore (default: the latest before the target). */
+  backup?: string;
+  /** Recovery target timeline (default: the one that was live at the target time, else the current one). */
+  timeline?: number;
+  /** Stop just before the target time, LSN or transaction (default: false). */
+  exclusive?: boolean;
+  /** Instance to restore on (default: one that has backups, preferably the primary). */
+  instance?: string;
+}
+
+/** What would happen if the primary's host were lost now. */
+export interface Risk {
+  cluster: ClusterName;
+  /** `unknown` while the cluster is not observed. */
+  level: "ok" | "warning" | "critical" | "unknown";
+  primary?: InstanceId;
+  /** Absent if there would be no automatic failover, or if that cannot be told now. */
+  successor?: InstanceId;
+  /** Other eligible standbys within 64 kB of the successor, which may as well be promoted. */
+  ties: InstanceId[];
+  /** An estimate. */
+  outage_seconds?: number;
+  /** What the successor lacks now. */
+  loss_bytes?: number;
+  /** Absent where nothing bounds the loss. */
+  loss_at_most_bytes?: number;
+  rto_seconds?: number;
+  rpo_bytes?: number;
+  /** The most severe first. */
+  findings: Finding[];
+  /** Empty in the list of all clusters. */
+  candidates: Candidate[];
+  last_proof?: Proof;
+  site?: SiteSummary;
+}
+
+/** What a caller of the API may do. Each role includes those before it. */
+export type Role = "viewer" | "operator" | "admin";
+
+/** Current state of an instance. */
+export interface Row {
+  cluster: ClusterName;
+  instance: InstanceId;
+  /** IP address of the host. */
+  host: string;
+  /** PostgreSQL port. */
+  port: number;
+  /** `standby_leader` is the leader of a standby cluster. */
+  role: "leader" | "replica" | "standby_leader";
+  /** `running` for a healthy primary, `streaming` for a healthy replica; otherwise `connecting`, `cloning`, `starting`, `unreachable` and so on. */
+  state: string;
+  timeline?: number;
+  /** Replication lag in bytes. */
+  lag_bytes?: number;
+  /** Highest epoch that the instance has accepted. */
+  epoch: number;
+  /** Human-readable progress or problem. */
+  note?: string;
+  /** Persistent limitations of the host, each with its remedy. */
+  advice?: string[];
+  /** Version of the running server, such as `17.9`. */
+  version?: string;
+  /** Version that it would run after a restart. */
+  installed_version?: string;
+}
+
+/** An operation in progress, and the commands that end it. */
+export interface RunningOperation {
+  cluster: ClusterName;
+  id: string;
+  kind: string;
+  description: string;
+  phase: string;
+  /** When the phase began. */
+  since: string;
+  /** Since its request, or else since the phase began. */
+  ageSeconds: number;
+  /** The caller; absent if Matriarch started it. */
+  requestedBy?: string;
+  waitsFor: string;
+  deadline: string;
+  /** What happens then. */
+  atDeadline: string;
+  overdue: boolean;
+  /** Each would be accepted now. */
+  exits: OperationExit[];
+}
+
+/** The operations in progress. */
+export interface RunningOperations {
+  operations: RunningOperation[];
+}
+
+/** A scheduled operation. */
+export interface Schedule {
+  cluster: ClusterName;
+  id: string;
+  due: string;
+  command: "switchover" | "restart" | "upgrade" | "reload";
+  description: string;
+}
+
+/** A switchover to schedule. */
+export interface ScheduledSwitchoverRequest {
+  /** When to start: a time with a UTC offset, or a delay such as `+90min`. */
+  at: string;
+  /** Replica to promote (default: the most advanced eligible replica at that time). */
+  candidate?: InstanceId;
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
+}
+
+/** An HAProxy port on every host, and the instances it routes to. */
+export interface Service {
+  /** `<cluster>-<suffix>`, such as pg-test-primary. */
+  service: string;
+  /** Port that clients connect to, on any host. */
+  port: number;
+  /** Port on the members that connections are routed to. */
+  destination_port: number;
+  /** Health check path on the members' agents. */
+  check: string;
+  /** Instances that currently receive new connections; empty if none can serve. */
+  leads_to: InstanceId[];
+  /** All members of the service. */
+  members: InstanceId[];
+  /** Members that are used only when no other member is available. */
+  backups: InstanceId[];
+}
+
+/** An object that is not as declared. */
+export interface Shortfall {
+  instance: InstanceId;
+  sentence: string;
+  /** Required software is missing on the host; the object is applied once it is installed. */
+  wantsSoftware: boolean;
+}
+
+/** One cluster of a pair of sites. */
+export interface Site {
+  cluster: ClusterName;
+  /** Of the cluster's last event. */
+  sequence: number;
+  role: "writable" | "demoted" | "standby" | "fenced";
+  /** Grows with every change of direction. */
+  generation: number;
+  peer: ClusterName;
+  peerRole?: "writable" | "demoted" | "standby" | "fenced";
+  /** Address of a primary that answers at the other site. */
+  peerPrimary?: string;
+  /** Whether `refusals` and `plan` include the peer: it belongs to this installation, and the caller may see it. */
+  bothChecked: boolean;
+  streaming: boolean;
+  /** WAL that the standby site has not replayed. */
+  lagBytes?: number;
+  /** Age of the last commit that it has replayed. */
+  lagSeconds?: number;
+  /** Of the demoted site. */
+  token?: string;
+  /** Whether a planned switch would be accepted now. */
+  switchAccepted: boolean;
+  /** Why not. */
+  refusals: string[];
+  /** What a switch changes, and what it does not carry over. */
+  plan: string[];
+  /** Why the leader cannot log in to hosts of the other site. */
+  problems: string[];
+}
+
+/** At most one of `token` and `force`. */
+export interface SitePromoteRequest {
+  token?: string;
+  /** Promote without a token. The `reason` of `site-role-changed` states the possible loss. */
+  force?: boolean;
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
+}
+
+/** The token to refuse. */
+export interface SiteRefuseRequest {
+  token: string;
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
+}
+
+/** A cluster's own view of its pair of sites. */
+export interface SiteSummary {
+  role: "writable" | "demoted" | "standby" | "fenced";
+  generation: number;
+  peer: ClusterName;
+  streaming: boolean;
+  /** WAL that the standby site has not replayed. */
+  lag_bytes?: number;
+  /** Age of the last commit that it has replayed. */
+  lag_seconds?: number;
+  /** Why this cluster would refuse a planned switch now. */
+  refusal?: string;
+}
+
+/** The options of a site switchover or a demotion. */
+export interface SiteSwitchRequest {
+  /** Accept the loss of users' replication slots that are not ready at the standby site. */
+  dropSlots?: boolean;
+  /** Answer with the events that would be recorded, and record nothing. */
+  dryRun?: boolean;
+}
+
+/** The clusters that have another site. */
+export interface Sites {
+  sites: Site[];
+}
+
+/** Write availability in a period, and its incidents against `pg_rto` and `pg_rpo`. */
+export interface Sla {
+  cluster: ClusterName;
+  /** Not before the bootstrap. */
+  since: string;
+  until: string;
+  rto_seconds: number;
+  rpo_bytes: number;
+  /** Counts confirmed outages, planned or not. Absent for an empty period. */
   availability_percent?: number;
   unplanned_seconds: number;
   planned_seconds: number;
+  /** In which only the contact with the primary's agent was lost; not counted. */
+  unconfirmed_seconds: number;
+  /** Incidents with a confirmed outage above their `pg_rto`. */
   rto_breaches: number;
   rpo_breaches: number;
+  /** Incidents, other than restores, of which the record cannot tell whether they kept their `pg_rpo`. */
   rpo_unknown: number;
+  /** Oldest first. */
+  incidents: Incident[];
+}
+
+export interface Slot {
+  name: string;
+  /** On a standby, whether the slot's consumer could continue there. */
+  ready: boolean;
+  /** Why it is not ready. */
+  reason?: string;
+}
+
+/** Why failover is blocked, as a stable code and a sentence. */
+export interface Standstill {
+  code: string;
+  sentence: string;
+  since: string;
+}
+
+/** The state of a cluster after one of its events. */
+export interface State {
+  cluster: ClusterName;
+  /** Sequence number of the last replayed event; 0 if there is none. */
+  sequence: number;
+  /** The replayed state. */
+  state: ReplayedClusterState;
+}
+
+/** A backup. */
+export interface StoredBackup {
+  backup: Backup;
+  /** repo1, repo2, or former-HASH for one that is no longer declared. */
+  repository: string;
+  timeline: number;
+  major_version: number;
+  /** Why it is unusable. */
+  problem?: string;
+  /** The missing WAL file at which recovery from it ends, although the archive has later ones. */
+  gap_from?: string;
+  /** The instance whose files it has. */
+  copied_from?: InstanceId;
+  /** Why the primary was copied although a standby is declared. */
+  why_no_standby?: string;
+}
+
+/** The inventory of running servers. */
+export interface Survey {
+  cluster: ClusterName;
+  /** YAML, without passwords. */
+  inventory: string;
+  /** What does not carry over, and what would keep the cluster from being adopted now. */
+  notes: string[];
+}
+
+/** Running servers to write an inventory for. */
+export interface SurveyRequest {
+  /** IP addresses or names of all servers. */
+  hosts: string[];
+  /** PostgreSQL's port; 5432 by default. */
+  port?: number;
+  /** Cluster name; Patroni's scope by default. */
+  name?: string;
+}
+
+/** The options of a switchover. */
+export interface SwitchoverRequest {
+  /** Replica to promote (default: the most advanced eligible replica). */
+  candidate?: InstanceId;
+}
+
+/** A named token. */
+export interface Token {
+  name: string;
+  role: Role;
+  /** Absent for all clusters. */
+  clusters?: ClusterName[];
+  state: "active" | "expired" | "revoked";
+  created: string;
+  createdBy: string;
+  expires: string;
+  revoked?: string;
+  /** The token itself; only in the response that creates it. */
+  token?: string;
+  warning?: string;
+}
+
+/** A token to create. */
+export interface TokenRequest {
+  /** Recorded as the caller. */
+  name: string;
+  role?: Role;
+  /** Leave it out for all clusters. */
+  clusters?: ClusterName[];
+  /** Default: 90 days. */
+  expiresInSeconds?: number;
+}
+
+/** A commit record; `xid` is 0 for COMMIT PREPARED. */
+export interface Transaction {
+  xid: number;
+  lsn: string;
+  committed_at: string;
+}
+
+/** The first event of an incident. */
+export interface Trigger {
+  sequence: number;
+  at: string;
+  text: string;
+  evidence: Fact[];
+}
+
+/** Whether a cluster's live state equals the replay of its journal. */
+export interface Verification {
+  cluster: ClusterName;
+  /** The number of the event after which both were compared. */
+  sequence: number;
+  /** Whether the live state matches the replayed state. */
+  holds: boolean;
+  /** Empty if they match. */
+  differences: Difference[];
+}
+
+/** One validation error. */
+export interface Violation {
+  /** The inventory file, if the error is in one. */
+  file?: string;
+  /** Line number in the file, starting at 1. */
+  line?: number;
+  /** Location in the input. */
+  path: string;
+  /** The invalid value, if it may be shown. */
+  value?: string;
+  /** The rule that it breaks. */
+  rule: string;
+}
+
+/** The decisions of an incident, repeated on their recorded inputs with other settings. */
+export interface WhatIf {
+  changes: string[];
+  result: "same" | "different" | "unanswerable";
+  summary: string;
+  decisions: Rerun[];
+  /** What else the change would have affected, which the record cannot show. */
+  notes: string[];
 }

@@ -2,13 +2,13 @@ import type { ReactNode } from "react";
 import { abort, type Action } from "../actions/actions";
 import { clusterPath } from "../api/client";
 import { useResource } from "../api/resource";
-import type { Cluster, RunningOperation } from "../api/types";
+import type { Cluster, RunningOperations } from "../api/types";
 import { Badge, Card, Table } from "../parts/common";
 import { capitalized, dateTime, seconds, words } from "../parts/format";
 
 /** Shown only while an operation runs. */
 export function Operations({ cluster, button }: { cluster: Cluster; button: (action: Action) => ReactNode }) {
-  const { data } = useResource<{ operations: RunningOperation[] }>(clusterPath(cluster.name, "/operations"), {
+  const { data } = useResource<RunningOperations>(clusterPath(cluster.name, "/operations"), {
     everyMs: 2000,
     version: cluster.sequence,
   });

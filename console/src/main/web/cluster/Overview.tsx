@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { type Action, reinit, restart } from "../actions/actions";
 import { clusterPath } from "../api/client";
 import { useResource, useStale } from "../api/resource";
-import type { Cluster, EventLine, InstanceDetails, Replayed, Risk } from "../api/types";
+import type { Cluster, HistoryLine, InstanceDetails, Risk, State } from "../api/types";
 import { RISK_TONES, toneOf } from "../fleet/health";
 import { Badge, Card, Figure, Loaded, Notice, Table } from "../parts/common";
 import { EventList } from "../parts/EventList";
@@ -26,10 +26,10 @@ interface Props {
 
 export function Overview({ cluster, samples, button }: Props) {
   const { name, sequence } = cluster;
-  const state = useResource<Replayed>(clusterPath(name, "/state"), { version: sequence }).data?.state;
+  const state = useResource<State>(clusterPath(name, "/state"), { version: sequence }).data?.state;
   const details = useResource<InstanceDetails[]>(clusterPath(name, "/instances"), { everyMs: 5000 });
   const from = Math.max(1, sequence - RECENT_EVENTS + 1);
-  const recent = useResource<EventLine[]>(clusterPath(name, "/history", { from, limit: RECENT_EVENTS }), {
+  const recent = useResource<HistoryLine[]>(clusterPath(name, "/history", { from, limit: RECENT_EVENTS }), {
     version: sequence,
     keepPrevious: true,
   });

@@ -1,5 +1,5 @@
 // What the topology shows, from the live rows or from the replayed journal.
-import type { Cluster, Replayed } from "../api/types";
+import type { Cluster, ReplayedClusterState } from "../api/types";
 import { type Tone, toneOf } from "../fleet/health";
 import { byName, bytes, words } from "../parts/format";
 
@@ -15,9 +15,7 @@ export interface DrawnNode {
   lag?: string;
 }
 
-type State = Replayed["state"];
-
-function place(id: string, primary: string | undefined, state: State | undefined) {
+function place(id: string, primary: string | undefined, state: ReplayedClusterState | undefined) {
   if (id === primary) return { id, isPrimary: true, role: state?.upstream ? "standby leader" : "primary" };
   const instance = state?.instances[id];
   const relay = instance?.spec.tags?.patroni?.replicatefrom;
@@ -27,7 +25,7 @@ function place(id: string, primary: string | undefined, state: State | undefined
   return { id, isPrimary: false, role, source: cascades ? relay : primary };
 }
 
-function withUpstream(nodes: DrawnNode[], state: State | undefined): DrawnNode[] {
+function withUpstream(nodes: DrawnNode[], state: ReplayedClusterState | undefined): DrawnNode[] {
   if (!state?.upstream) return nodes;
   const host = `${state.upstream.address}:${state.upstream.port}`;
   return [
@@ -36,7 +34,7 @@ function withUpstream(nodes: DrawnNode[], state: State | undefined): DrawnNode[]
   ];
 }
 
-export function liveNodes(cluster: Cluster, state: State | undefined): DrawnNode[] {
+export function liveNodes(cluster: Cluster, state: ReplayedClusterState | undefined): DrawnNode[] {
   const nodes = cluster.rows.map((row): DrawnNode => {
     const isPrimary = row.instance === cluster.leader;
     const suspected = isPrimary && cluster.suspectedSince !== undefined && toneOf(row) === "ok";
@@ -52,7 +50,7 @@ export function liveNodes(cluster: Cluster, state: State | undefined): DrawnNode
 }
 
 /** The journal records roles, membership and operations, but not lag. */
-export function pastNodes(state: State): DrawnNode[] {
+export function pastNodes(state: ReplayedClusterState): DrawnNode[] {
   const primary = state.leader?.instance;
   const nodes = Object.entries(state.instances).map(([id, instance]): DrawnNode => {
     const node = (label: string, tone: Tone) => ({
@@ -62,7 +60,7 @@ export function pastNodes(state: State): DrawnNode[] {
       tone,
     });
     if (id === primary && state.suspicion) return node("suspected", "critical");
-    if (id === state.change?.to) return node("being promoted", "warning");
+    if (state.change && "to" in state.change && id === state.change.to) return node("being promoted", "warning");
     if (id === primary && state.change) return node(`${words(state.change.kind)} started`, "warning");
     if (instance.task) return node(words(instance.task.kind), "warning");
     if (instance.ailment) return node("unhealthy", "warning");

@@ -1,12 +1,12 @@
 import { useRef, useState } from "react";
 import { clusterPath } from "../api/client";
 import { type Resource, useResource } from "../api/resource";
-import type { Backup, Cluster, InstanceDetails, Risk, Service } from "../api/types";
+import type { Backup, Cluster, InstanceDetails, ReplayedDatabaseSpec, Risk, Service } from "../api/types";
 import { Badge, Card, Loaded, Notice, Table } from "../parts/common";
 import { bytes, dateTime, seconds } from "../parts/format";
 import { connectionString } from "./connection";
 
-export function Services({ cluster, database }: { cluster: Cluster; database?: { name: string; owner?: string } }) {
+export function Services({ cluster, database }: { cluster: Cluster; database?: ReplayedDatabaseSpec }) {
   const path = clusterPath(cluster.name, "/services");
   const services = useResource<Service[]>(path, { everyMs: 3000, version: cluster.sequence });
   const hosts = cluster.rows.map((row) => row.host);

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import { asApiError, clusterPath, get } from "../api/client";
 import { useResource } from "../api/resource";
-import type { Cluster, EventLine, Incident, Replayed } from "../api/types";
+import type { Cluster, HistoryLine, Incident, State } from "../api/types";
 import { pastNodes } from "../cluster/drawing";
 import { Topology } from "../cluster/Topology";
 import { Badge, Card, Loaded, Notice } from "../parts/common";
@@ -17,9 +17,9 @@ export function HistoryView({ cluster }: { cluster: Cluster }) {
   const { name, sequence: last } = cluster;
   const wanted = positiveInteger(useLocation().query.get("at"));
   const at = Math.min(wanted ?? last, last);
-  const past = useResource<Replayed>(clusterPath(name, "/state", { at }), { keepPrevious: true });
+  const past = useResource<State>(clusterPath(name, "/state", { at }), { keepPrevious: true });
   const from = Math.max(1, Math.min(at - NEIGHBOURS, last - 2 * NEIGHBOURS));
-  const lines = useResource<EventLine[]>(clusterPath(name, "/history", { from, limit: 2 * NEIGHBOURS + 1 }), {
+  const lines = useResource<HistoryLine[]>(clusterPath(name, "/history", { from, limit: 2 * NEIGHBOURS + 1 }), {
     keepPrevious: true,
     version: last,
   });
@@ -135,7 +135,7 @@ function GoToTime({ cluster }: { cluster: string }) {
     event.preventDefault();
     try {
       const at = new Date(`${time}Z`).toISOString();
-      const { sequence } = await get<Replayed>(clusterPath(cluster, "/state", { at }));
+      const { sequence } = await get<State>(clusterPath(cluster, "/state", { at }));
       setProblem(sequence === 0 ? "The cluster did not exist yet." : undefined);
       if (sequence > 0) setQuery({ at: sequence });
     } catch (failure) {

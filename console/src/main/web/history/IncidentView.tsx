@@ -19,7 +19,7 @@ export function IncidentView({ cluster, event }: { cluster: Cluster; event: numb
           <Notice tone="neutral">The cluster has had no incident.</Notice>
         ) : (
           <>
-            <Summary cluster={name} incident={incident} {...rest} />
+            <Summary incident={incident} {...rest} />
             {phases.length > 0 && <Waterfall phases={phases} />}
             <div className="columns">
               <Card title="Trigger and decisions">
@@ -61,7 +61,7 @@ export function IncidentView({ cluster, event }: { cluster: Cluster; event: numb
   );
 }
 
-type SummaryProps = { cluster: string; incident: Incident } & Pick<Explanation, "why_no_failover" | "notes">;
+type SummaryProps = { incident: Incident } & Pick<Explanation, "cluster" | "why_no_failover" | "notes">;
 
 function Summary({ cluster, incident, why_no_failover, notes }: SummaryProps) {
   const { outage, loss } = incident;

@@ -1,10 +1,10 @@
-import type { EventLine } from "../api/types";
+import type { HistoryLine } from "../api/types";
 import { clusterLink } from "../shell/location";
 import { dateTime, timeOfDay } from "./format";
 
 interface Props {
   cluster: string;
-  lines: EventLine[];
+  lines: HistoryLine[];
   selected?: number;
 }
 

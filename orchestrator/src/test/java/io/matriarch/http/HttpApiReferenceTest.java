@@ -3,21 +3,30 @@ package io.matriarch.http;
 import static io.matriarch.testing.GeneratedPage.head;
 import static io.matriarch.testing.GeneratedPage.prose;
 import static io.matriarch.testing.GeneratedPage.row;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.testing.GeneratedPage;
-import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
+/** Generates the OpenAPI document from the routes and records, and from it the console's types and the manual's page. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HttpApiReferenceTest {
+
+    private static final String SOURCE = "the routes and records of the HTTP API";
 
     private static final String INTRODUCTION = """
             The default address is `http://127.0.0.1:7400`. Send a [token](access.md) as `Authorization: Bearer TOKEN`.
@@ -34,8 +43,44 @@ final class HttpApiReferenceTest {
     private final JsonNode api;
     private final StringBuilder page = new StringBuilder();
 
-    HttpApiReferenceTest() throws IOException {
-        api = new JsonMapper().readTree(new File("src/main/resources/io/matriarch/http/openapi.json"));
+    HttpApiReferenceTest() throws Exception {
+        try (var server = TestApi.empty()) {
+            api = OpenApiDocument.of(server.server().routes(), GeneratedPage.notice(SOURCE));
+        }
+    }
+
+    @Test
+    void theOpenApiDocumentIsCurrent() throws IOException {
+        var separators = Separators.createDefaultInstance()
+                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectEmptySeparator("")
+                .withArrayEmptySeparator("");
+        var layout = new DefaultPrettyPrinter(separators).withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+        GeneratedPage.assertFileCurrent(
+                "orchestrator/src/main/resources/io/matriarch/http/openapi.json",
+                SOURCE,
+                new JsonMapper().writer(layout).writeValueAsString(api) + "\n");
+    }
+
+    @Test
+    void theConsolesTypesAreCurrent() throws IOException {
+        GeneratedPage.assertFileCurrent(
+                "console/src/main/web/api/types.ts",
+                SOURCE,
+                "// %s\n\n%s".formatted(GeneratedPage.notice(SOURCE), ConsoleTypes.of(api)));
+    }
+
+    /** So that a new record is published under a name that somebody chose, and with its descriptions. */
+    @Test
+    void onlyTheReplayedStateHasTypesWithoutASchemaAnnotation() {
+        var published = api.at("/components/schemas")
+                .propertyStream()
+                .filter(schema -> !schema.getKey().startsWith(Schemas.REPLAYED))
+                .map(Map.Entry::getValue);
+        assertThat(Stream.concat(Stream.of(api.path("paths")), published)
+                        .flatMap(node -> node.findValuesAsText("$ref").stream()))
+                .filteredOn(reference -> reference.contains("/" + Schemas.REPLAYED))
+                .containsExactly("#/components/schemas/ReplayedClusterState");
     }
 
     @Test
@@ -58,9 +103,17 @@ final class HttpApiReferenceTest {
             page.append(row(error.getKey().replace("Problem", ""), description(error.getValue())));
         }
         page.append("\n## Schemas\n");
-        api.at("/components/schemas").properties().forEach(schema -> schema(schema.getKey(), schema.getValue()));
+        api.at("/components/schemas")
+                .propertyStream()
+                .filter(schema -> isListed(schema.getKey()))
+                .forEach(schema -> schema(schema.getKey(), schema.getValue()));
 
-        GeneratedPage.assertCurrent("http-api.md", "openapi.json", page.toString());
+        GeneratedPage.assertCurrent("http-api.md", SOURCE, page.toString());
+    }
+
+    /** The parts of the replayed state are many and have no descriptions, so only the OpenAPI document has them. */
+    private static boolean isListed(String schema) {
+        return !schema.startsWith(Schemas.REPLAYED) || schema.equals("ReplayedClusterState");
     }
 
     private void endpoint(String name, JsonNode operation) {
@@ -130,20 +183,16 @@ final class HttpApiReferenceTest {
         }
         if (!schema.path("properties").isEmpty()) {
             page.append('\n').append(head("field", "type", "required", "meaning"));
-            fields("", schema);
+            fields(schema);
         }
     }
 
-    /** Fields of nested objects that have no schema of their own follow their parent, with its name as a prefix. */
-    private void fields(String prefix, JsonNode object) {
+    private void fields(JsonNode object) {
         var required = items(object.path("required")).map(JsonNode::asText).toList();
         for (var property : object.path("properties").properties()) {
-            var name = prefix + property.getKey();
+            var name = property.getKey();
             var field = property.getValue();
-            page.append(row(
-                    code(name), type(field), required.contains(property.getKey()) ? "yes" : "", description(field)));
-            fields(name + ".", field);
-            fields(name + "[].", field.path("items"));
+            page.append(row(code(name), type(field), required.contains(name) ? "yes" : "", description(field)));
         }
     }
 
@@ -159,10 +208,7 @@ final class HttpApiReferenceTest {
     private static String type(JsonNode schema) {
         if (schema.has("$ref")) {
             var name = schema.path("$ref").asText().replaceAll(".*/", "");
-            return "[%s](#%s)".formatted(name, name.toLowerCase(Locale.ROOT));
-        }
-        if (schema.has("allOf")) {
-            return items(schema.path("allOf")).map(HttpApiReferenceTest::type).collect(Collectors.joining(" and "));
+            return isListed(name) ? "[%s](#%s)".formatted(name, name.toLowerCase(Locale.ROOT)) + limits(schema) : name;
         }
         if (schema.has("items")) {
             return "array of " + type(schema.path("items"));
@@ -171,11 +217,14 @@ final class HttpApiReferenceTest {
         var base = schema.has("enum")
                 ? items(schema.path("enum")).map(value -> code(value.asText()))
                 : (type.isArray() ? items(type) : Stream.of(type)).map(name -> name.asText("any"));
-        return base.collect(Collectors.joining(" or "))
-                + Stream.of("format", "minimum", "maximum", "default")
-                        .filter(schema::has)
-                        .map(limit -> ", " + limit + " " + schema.path(limit).asText())
-                        .collect(Collectors.joining());
+        return base.collect(Collectors.joining(" or ")) + limits(schema);
+    }
+
+    private static String limits(JsonNode schema) {
+        return Stream.of("format", "minimum", "maximum", "default")
+                .filter(schema::has)
+                .map(limit -> ", " + limit + " " + schema.path(limit).asText())
+                .collect(Collectors.joining());
     }
 
     private JsonNode resolved(JsonNode reference) {

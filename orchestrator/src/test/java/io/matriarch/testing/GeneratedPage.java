@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A page in {@code docs/} that a test named {@code *ReferenceTest} generates. {@code -Dreference.write} rewrites it. */
+/** A page in {@code docs/}, or another file, that a test named {@code *ReferenceTest} generates. {@code -Dreference.write} rewrites it. */
 public final class GeneratedPage {
 
     private static final String REGENERATE =
@@ -20,15 +20,27 @@ public final class GeneratedPage {
      * @param source what to edit instead of the page
      */
     public static void assertCurrent(String name, String source, String body) throws IOException {
-        var page = Path.of("../docs", name);
-        var text =
-                "<!-- Generated from %s. Do not edit; run: %s -->\n\n%s\n".formatted(source, REGENERATE, body.strip());
+        assertFileCurrent("docs/" + name, source, "<!-- %s -->\n\n%s\n".formatted(notice(source), body.strip()));
+    }
+
+    /**
+     * Fails unless the file has this text.
+     *
+     * @param path below the root of the project
+     */
+    public static void assertFileCurrent(String path, String source, String text) throws IOException {
+        var file = Path.of("..", path);
         if (System.getProperty("reference.write") != null) {
-            Files.writeString(page, text);
+            Files.writeString(file, text);
         }
-        assertThat(page)
-                .as("docs/%s is generated from %s; regenerate it with: %s", name, source, REGENERATE)
+        assertThat(file)
+                .as("%s is generated from %s; regenerate it with: %s", path, source, REGENERATE)
                 .hasContent(text);
+    }
+
+    /** What a generated file says of itself. */
+    public static String notice(String source) {
+        return "Generated from %s. Do not edit; run: %s".formatted(source, REGENERATE);
     }
 
     /** A row of a Markdown table. */
