@@ -8,10 +8,12 @@ import io.matriarch.persistence.audit.ReplayIndex;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.PersistenceIds;
+import io.matriarch.persistence.journal.SnapshotPolicy;
 import io.matriarch.persistence.projection.JournalEventFeed;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.persistence.serialization.JournalSerializer;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceAdded;
@@ -40,20 +42,21 @@ class ReplayBenchmark {
     private static final String INSERT = """
             INSERT INTO "event_journal" ("persistence_id", "sequence_number", "writer", "write_timestamp", "adapter_manifest",
                 "event_payload", "event_ser_id", "event_ser_manifest") VALUES (?, ?, '', 0, '', ?, ?, ?)""";
+    private static final String SNAPSHOT = """
+            INSERT INTO "snapshot" ("persistence_id", "sequence_number", "created", "snapshot_ser_id", "snapshot_ser_manifest",
+                "snapshot_payload") VALUES (?, ?, 0, ?, ?, ?)""";
 
     @Test
     void replaysAMillionEvents(@TempDir Path directory) throws SQLException {
         var config = JournalConfig.inFile(directory.resolve("journal"));
         try (var database = JournalDatabase.open(config)) {
             fill(database.dataSource());
-            var index = new ReplayIndex(new JdbcEventLog(database.dataSource()));
-            for (var second : List.of(900_000, 10, 250_250, 500_500, 750_750, 999_999)) {
-                var began = System.nanoTime();
-                var state = index.at(CLUSTER, Instant.EPOCH.plusSeconds(second));
-                System.out.printf(
-                        "replay to event %d by time: %d ms%n", second, (System.nanoTime() - began) / 1_000_000);
-                assertThat(state.sequence()).isEqualTo((long) second);
+            replay(database.dataSource(), "with snapshots");
+            try (var connection = database.dataSource().getConnection();
+                    var statement = connection.createStatement()) {
+                statement.execute("DELETE FROM \"snapshot\"");
             }
+            replay(database.dataSource(), "without snapshots");
         }
         try (var journal = RunningJournal.start(config)) {
             var began = System.nanoTime();
@@ -67,10 +70,23 @@ class ReplayBenchmark {
         }
     }
 
+    private static void replay(DataSource database, String journal) {
+        var index = new ReplayIndex(new JdbcEventLog(database));
+        for (var second : List.of(900_000, 10, 250_250, 500_500, 750_750, 999_999)) {
+            var began = System.nanoTime();
+            var state = index.at(CLUSTER, Instant.EPOCH.plusSeconds(second));
+            var millis = (System.nanoTime() - began) / 1_000_000;
+            System.out.printf("replay to event %d by time, %s: %d ms%n", second, journal, millis);
+            assertThat(state.sequence()).isEqualTo((long) second);
+        }
+    }
+
     private static void fill(DataSource database) throws SQLException {
         var codec = new JournalCodec();
+        var state = ClusterState.unknown(CLUSTER);
         try (var connection = database.getConnection();
-                var insert = connection.prepareStatement(INSERT)) {
+                var insert = connection.prepareStatement(INSERT);
+                var snapshot = connection.prepareStatement(SNAPSHOT)) {
             connection.setAutoCommit(false);
             for (var sequence = 1; sequence <= EVENTS; sequence++) {
                 var event = event(sequence);
@@ -80,6 +96,15 @@ class ReplayBenchmark {
                 insert.setInt(4, JournalSerializer.IDENTIFIER);
                 insert.setString(5, EventManifests.of(event).toString());
                 insert.execute();
+                state = state.evolve(event);
+                if (sequence % SnapshotPolicy.EVERY_EVENTS == 0) {
+                    snapshot.setString(1, PersistenceIds.of(CLUSTER));
+                    snapshot.setLong(2, sequence);
+                    snapshot.setInt(3, JournalSerializer.IDENTIFIER);
+                    snapshot.setString(4, JournalCodec.SNAPSHOT.toString());
+                    snapshot.setBytes(5, codec.encode(state));
+                    snapshot.execute();
+                }
                 if (sequence % 10_000 == 0) {
                     connection.commit();
                 }
