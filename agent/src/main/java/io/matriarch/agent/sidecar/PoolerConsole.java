@@ -36,8 +36,8 @@ final class PoolerConsole {
     /** PAUSE answers when all transactions have ended, and holds without an answer too: one long transaction holds up nobody. */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** A pool opens one connection at a time. */
-    private static final Duration POOL_GROWTH = Duration.ofSeconds(15);
+    /** Longer than {@code server_connect_timeout}. */
+    private static final Duration SERVER_LOGIN = Duration.ofSeconds(3);
 
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
@@ -213,9 +213,14 @@ final class PoolerConsole {
         }
     }
 
-    /** RELOAD counts a server login that it cuts short as failed, and the pool then turns clients away until the next has succeeded. */
-    void awaitServerLogins() {
-        waiting.until(waiting.deadline(POOL_GROWTH), BETWEEN_LOOKS.multipliedBy(50), () -> {
+    /**
+     * Waits for the server logins that are under way, and lets no pool grow until the next RELOAD. That counts a login which it cuts short as failed,
+     * and the pool then turns clients away until another has succeeded.
+     */
+    void stopServerLogins() throws IOException {
+        // The limits hold back new connections only. 0 would mean no limit.
+        tell(List.of("SET max_db_connections = 1", "SET max_user_connections = 1", "SET reserve_pool_timeout = 0"));
+        waiting.until(waiting.deadline(SERVER_LOGIN), BETWEEN_LOOKS.multipliedBy(10), () -> {
             try {
                 return ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login")));
             } catch (IOException reportedByTheReload) {

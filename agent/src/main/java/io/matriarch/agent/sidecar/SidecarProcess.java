@@ -273,7 +273,7 @@ final class SidecarProcess {
         try {
             var reload = new PoolerReload(sidecar, console.ask("SHOW DATABASES"));
             if (reload.onlyMovesToNextPort()) {
-                console.awaitServerLogins();
+                console.stopServerLogins();
             }
             console.tell(reload.commands());
             StaleServerConnections.close(console, waiting);

@@ -167,6 +167,32 @@ final class PoolerLoginsIT {
     }
 
     @Test
+    void noServerLoginBeginsBetweenTheLastLookAndTheReload() throws Exception {
+        try (var busy = connect(SHOP, "alice", "");
+                var next = connect(SHOP, "alice", "")) {
+            busy.setAutoCommit(false);
+            assertThat(userOf(busy)).isEqualTo("alice");
+            var settings = show("CONFIG");
+
+            console.stopServerLogins();
+            var statement = inBackground(() -> userOf(next));
+
+            asserting(
+                    LIMIT,
+                    () -> assertThat(show("POOLS"))
+                            .anySatisfy(pool -> assertThat(pool)
+                                    .containsEntry("cl_waiting", "1")
+                                    .containsEntry("sv_active", "1")
+                                    .containsEntry("sv_login", "0")
+                                    .doesNotContainEntry("maxwait", "0")));
+            console.tell(List.of("RELOAD"));
+            assertThat(statement.get()).isEqualTo("alice");
+            assertThat(userOf(busy)).isEqualTo("alice");
+            assertThat(show("CONFIG")).isEqualTo(settings);
+        }
+    }
+
+    @Test
     void loginsOutlastATimeWithoutAKnownPrimary() throws InterruptedException {
         holdLogins();
 
