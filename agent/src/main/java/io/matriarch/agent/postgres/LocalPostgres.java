@@ -77,8 +77,8 @@ public final class LocalPostgres implements PostgresServer {
     private final UpgradeSteps upgrade;
     private final WalStorage storage;
     private final DeclaredParameters parameters;
-    private final Look look = new Look();
     private final PendingParameters pending = new PendingParameters();
+    private final Look look = new Look(pending);
     private final InstalledVersion installed;
     private final ExtensionSupply extensions;
     private final CatalogGuard guard;
@@ -154,7 +154,7 @@ public final class LocalPostgres implements PostgresServer {
                 wal,
                 () -> postmaster
                         .running()
-                        .flatMap(process -> working.ask(ANSWER, this::look).toOptional()),
+                        .flatMap(process -> working.ask(ANSWER, new Look(pending)::at).toOptional()),
                 new RecoveryProgress(postmaster, processes, waiting),
                 new WalArchive(commands, new BackrestFiles(home)),
                 histories,
@@ -477,7 +477,7 @@ public final class LocalPostgres implements PostgresServer {
         if (postmaster.running().isEmpty() && !postmaster.adopt()) {
             return observeEnded(patience);
         }
-        var answer = observing.ask(patience, this::look);
+        var answer = observing.ask(patience, look::at);
         if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
             answered = true;
             if (!handsOff) {
@@ -543,10 +543,6 @@ public final class LocalPostgres implements PostgresServer {
     private PostgresReport onItsDisks(PostgresReport report) {
         return report.with(disks.complete(report.supplies())
                 .on(DiskSpace.at(home.data()), DiskSpace.at(home.data().resolve("pg_wal"))));
-    }
-
-    private PostgresReport look(Connection connection) throws SQLException {
-        return look.at(connection, pending);
     }
 
     private PostgresReport observeEnded(Duration patience) {

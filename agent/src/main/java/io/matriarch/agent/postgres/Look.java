@@ -86,14 +86,18 @@ final class Look {
 
     private static final String QUERY = "EXECUTE matriarch_standbys; EXECUTE matriarch_status";
 
+    private final PendingParameters parameters;
+
     /** The session that has the statements. Planning them takes the server longer than running them. */
     private Optional<Connection> prepared = Optional.empty();
 
-    /**
-     * @param parameters what was found in earlier looks
-     * @throws SQLException also when the server is promoted in the middle of it
-     */
-    PostgresReport at(Connection connection, PendingParameters parameters) throws SQLException {
+    /** @param parameters what was found in earlier looks */
+    Look(PendingParameters parameters) {
+        this.parameters = parameters;
+    }
+
+    /** @throws SQLException also when the server is promoted in the middle of it */
+    PostgresReport at(Connection connection) throws SQLException {
         try (var statement = connection.createStatement()) {
             if (!prepared.equals(Optional.of(connection))) {
                 statement.execute(PREPARE);
