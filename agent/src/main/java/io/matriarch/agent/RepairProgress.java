@@ -193,7 +193,7 @@ final class RepairProgress {
                     forgetFit(turn);
                     fail(turn, reason, LONGEST_FOR_CHEAP);
                 } else {
-                    turn.repair = turn.repair.onlyAClone(true);
+                    turn.repair = turn.repair.afterFailedRewind();
                     fail(turn, reason, LONGEST_BACKOFF);
                 }
             }

@@ -204,7 +204,7 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
         return StandbyLeading.isTo(turn)
                 && !record(turn.pledge, turn.config).role().keepsWal()
                 && turn.hasCome(turn.watch.saveNotBefore())
-                && repair.failures() <= (repair.mustClone() ? 1 : 0)
+                && !repair.hasFailedBeyondARewind()
                 && repair.stall().restarts() == 0
                 && turn.probe.site().servers().anyMatch(PeerServer::primary)
                 && (fit instanceof Fit.Diverged

@@ -108,7 +108,33 @@ class StandbyLeadingTest {
 
     /** Else the next member would be made leader, and each in turn would be cloned from the other site. */
     @Test
-    void isRebuildingDuringTheCloneThatFollowsAFailedRewind() {
+    void isRebuildingUntilItRunsOnTheCloneThatFollowsAFailedRewind() {
+        var world = cloningFromTheOtherSite(new Fit.OtherFork(new Lsn(900), new Lsn(1000)));
+        assertThat(world.works()).containsSubsequence("Rewind", "Clone");
+        assertThat(isRebuilding(world)).isTrue();
+
+        world.fit = new Fit.CanStream();
+        world.release().slow(ServerWork.StartStandby.class).runs(Duration.ofSeconds(5));
+        assertThat(world.works()).endsWith("StartStandby");
+        assertThat(isRebuilding(world)).isTrue();
+    }
+
+    @Test
+    void isNoLongerRebuildingOnceACloneHasFailed() {
+        for (var fit : List.of(new Fit.OtherFork(new Lsn(900), new Lsn(1000)), new Fit.WalRemoved("gone"))) {
+            var world = cloningFromTheOtherSite(fit);
+            assertThat(isRebuilding(world)).isTrue();
+
+            world.fails(ServerWork.Clone.class).release().slow(ServerWork.Clone.class).runs(Duration.ofSeconds(5));
+            assertThat(isRebuilding(world)).isFalse();
+        }
+    }
+
+    private static boolean isRebuilding(AgentWorld world) {
+        return world.report().site().orElseThrow().rebuilding();
+    }
+
+    private static AgentWorld cloningFromTheOtherSite(Fit fit) {
         var settings = ClusterSettings.defaults()
                 .withNamed(new TreeMap<>(Map.of(
                         "pg_site_peer",
@@ -133,15 +159,9 @@ class StandbyLeadingTest {
                 .slow(ServerWork.Clone.class)
                 .attached()
                 .told(new ToAgent.Configure(AgentWorld.config(settings)));
-        world.fit = new Fit.OtherFork(new Lsn(900), new Lsn(1000));
+        world.fit = fit;
         world.step(new Input.PeerSeen(OUTSIDE.address(), Optional.of(primary), ""));
-
-        world.told(leadStandbys(2, false)).runs(Duration.ofMinutes(1));
-        assertThat(world.works()).containsSubsequence("Rewind", "Clone");
-        assertThat(world.report().site().orElseThrow().rebuilding()).isTrue();
-
-        world.fails(ServerWork.Clone.class).release().runs(Duration.ofSeconds(1));
-        assertThat(world.report().site().orElseThrow().rebuilding()).isFalse();
+        return world.told(leadStandbys(2, false)).runs(Duration.ofMinutes(1));
     }
 
     @Test
