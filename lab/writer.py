@@ -6,6 +6,7 @@ usage: writer.py HOSTS PORT USER DATABASE FILE [FIRST]
 One client a host (HOSTS is a list with commas), each with a connection of its own, on which it tries to write all the time; a
 standby refuses until it is promoted. What is acknowledged to one of them is the availability of the system itself, whatever a client
 library adds to it. Writes are numbered from FIRST (default 1) thousand millions on, each client's by a range of its own.
+Hosts that are joined by "+" are those of one client, between which libpq chooses.
 
 A line a write: monotonic time in seconds, number, "ok" and the host, or "err" and the reason. Ends on SIGTERM.
 
@@ -36,7 +37,7 @@ out, lock = open(path, "w", buffering=1), threading.Lock()
 
 def connect(host):
     connection = psycopg2.connect(
-        host=host, port=port, user=user, dbname=database, password=os.environ.get("PGPASSWORD", ""), connect_timeout=2,
+        host=host.replace("+", ","), port=port, user=user, dbname=database, password=os.environ.get("PGPASSWORD", ""), connect_timeout=2,
         tcp_user_timeout=1000, keepalives=1, keepalives_idle=1, keepalives_interval=1, keepalives_count=1)
     connection.autocommit = True
     return connection

@@ -1,6 +1,15 @@
 """What was measured for one fault. Pure."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import pairwise
+
+
+def longest_gap(times: Sequence[float], since: float, until: float) -> float | None:
+    """Of the gaps between sorted times that overlap the period; None unless they begin before and end after it."""
+    if not times or times[0] > since or times[-1] < until:
+        return None
+    return round(max(after - before for before, after in pairwise(times) if after >= since and before <= until), 3)
 
 
 @dataclass(frozen=True)
@@ -20,6 +29,7 @@ class Outcome:
     needless_failovers: int  # changes of leader beyond the one that a fault of the primary justifies
     refused: bool = False  # Matriarch's journal says that it refused a failover
     remainder_bytes: int = 0  # the part of lost_bytes that was acknowledged in the last 0.5 s
+    application_outage_s: float | None = None  # as a client with one connection saw it; None: it never wrote again
 
     def sentence(self) -> str:
         parts = [

@@ -26,6 +26,7 @@ class Trials:
     rejoin_timeout_s: float
     ready: Callable[[], bool]  # asked once all standbys stream: does the HA system agree?
     justified_changes: int = 0
+    application_port: int | None = None
 
     def needless_failovers(self) -> int:
         """All changes of leader on this cluster that no injected fault accounts for."""
@@ -45,7 +46,8 @@ class Trials:
             if not self.monitor.await_whole(self.rejoin_timeout_s):
                 break
             primary, began = self.monitor.primary, time.monotonic()
-            with contextlib.closing(Writes(self.hosts, primary if fault is FAULTS["cut"] else None)) as writes:
+            beside = primary if fault is FAULTS["cut"] else None
+            with contextlib.closing(Writes(self.hosts, beside, self.application_port)) as writes:
                 time.sleep(lead_in_s)
                 if self._await_write(writes, began) and self.monitor.primary == primary and self.monitor.whole(began):
                     target = {"primary": primary, "standby": self.monitor.standbys()[standby], "ctl": "ctl"}
@@ -69,6 +71,8 @@ class Trials:
             writes.seen.read()
             outage = writes.seen.outage(at, repaired)
         streaming = self._await_rejoin(writes, at)
+        if self.application_port:
+            wait_until(lambda: writes.application_outage(at, repaired) is not None, self.failover_timeout_s, 0.25)
         until = time.monotonic()
         writes.close()
         after = self.monitor.now()
@@ -91,6 +95,7 @@ class Trials:
             lost_bytes=lost_bytes,
             needless_failovers=changes - justified,
             remainder_bytes=remainder_bytes,
+            application_outage_s=writes.application_outage(at, repaired),
         )
 
     def _await_rejoin(self, writes: Writes, at: float) -> float | None:

@@ -5,9 +5,10 @@ import subprocess
 
 from harness.hosts import Hosts
 from harness.loss import lost_bytes, remainder_bytes, switch_point
+from harness.outcome import longest_gap
 from harness.topology import Topology
 from lab import Writer
-from observed import Observation
+from observed import Observation, read
 
 BESIDE_WAL_BYTES = 5000  # per write, so about 0.5 MB/s: enough to pass a pg_rpo of 1 MiB while a primary is cut off
 _firsts = itertools.count(1, 10)  # every writer numbers its rows in its own range
@@ -16,18 +17,29 @@ _firsts = itertools.count(1, 10)  # every writer numbers its rows in its own ran
 class Writes:
     """lab/writer.py on the clients' host and, if `beside` names a database host, a second one on that host."""
 
-    def __init__(self, hosts: Hosts, beside: str | None = None) -> None:
+    def __init__(self, hosts: Hosts, beside: str | None = None, application_port: int | None = None) -> None:
+        """With `application_port`, a further client has one connection at a time, to the host that libpq chooses."""
         self._hosts = hosts
         self._first = next(_firsts)
         self._writers = [self._start("ctl", hosts.hosts, self._first, 0)]
         if beside:
             self._writers.append(self._start(beside, [beside], next(_firsts), BESIDE_WAL_BYTES))
-        self.seen = Observation(self._writers)
+        self._application = None
+        if application_port:
+            self._application = self._start("ctl", hosts.hosts, next(_firsts), 0, application_port)
+            self._writers.append(self._application)
+        # Its writes say nothing of the server that acknowledged them.
+        self.seen = Observation([writer for writer in self._writers if writer is not self._application])
 
     def close(self) -> None:
         for writer in self._writers:
             writer.stop()
         self.seen.read()
+
+    def application_outage(self, since: float, repaired: float) -> float | None:
+        """None if there is no such client, or it did not write before the fault and after the repair."""
+        times = [write.at for write in read(self._application.notes)] if self._application else []
+        return longest_gap(times, since, repaired)
 
     def acknowledged_since(self, since: float, other_than: str | None = None) -> bool:
         self.seen.read()
@@ -43,12 +55,15 @@ class Writes:
         switch = switch_point(history, old_timeline)
         return len(lost), lost_bytes([position for _, position in lost], switch), remainder_bytes(lost, switch)
 
-    def _start(self, on: str, targets: list[str], first: int, wal_bytes: int) -> Writer:
+    def _start(self, on: str, targets: list[str], first: int, wal_bytes: int, port: int | None = None) -> Writer:
         hosts = self._hosts
         notes = hosts.directory / f"writes-{first}.txt"
         environment = hosts.account() | {"WRITER_WAL_BYTES": str(wal_bytes)}
         addresses, user = ",".join(map(hosts.address, targets)), environment["PGUSER"]
-        arguments = [addresses, "5432", user, user, str(notes), str(first)]
+        if port:
+            addresses = addresses.replace(",", "+")
+            environment["PGTARGETSESSIONATTRS"] = "read-write"
+        arguments = [addresses, str(port or 5432), user, user, str(notes), str(first)]
         command = hosts.on(on, str(hosts.home / "lab" / "writer.py"), *arguments)
         process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, start_new_session=True)
         return Writer(process, notes)

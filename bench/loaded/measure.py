@@ -1,9 +1,12 @@
 """Measures one system: builds a cluster, loads it, takes the steady TPS, and injects the faults."""
 
+import math
 import random
 import time
+from collections.abc import Sequence
 from contextlib import ExitStack, closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from fractions import Fraction
 
 from compare import say
 from harness.commands import LabError, wait_until
@@ -48,8 +51,8 @@ COPIED = ("wal_sender_timeout", "wal_receiver_timeout", "wal_receiver_status_int
 COUNTERPART = {"patroni-fast": "matriarch-async", "patroni-sync": "matriarch-quorum"}
 FAILOVER_TIMEOUT_S = 60
 REJOIN_TIMEOUT_S = 120
-WARM_UP_S = 5
-TPS_WINDOWS = 3
+LEAST_TPS_WINDOWS = 3
+POOLED_PORT, DIRECT_PORT = 5433, 5432
 CAUGHT_UP_BYTES = 16 << 20
 MAX_ERRORS = 2
 
@@ -61,11 +64,29 @@ class Plan:
     scale: int
     clients: int
     steady_s: int
+    warm_up_s: int = 60
+    share: Fraction = Fraction(1)  # of all samples, to be complete after this turn
+
+    @property
+    def tps_windows(self) -> int:
+        return max(self.runs, LEAST_TPS_WINDOWS)
+
+    def turns(self, systems: Sequence[str], rounds: int) -> list[tuple[str, "Plan"]]:
+        """Every other round is in reverse order, so that a machine that slows down favors no system."""
+        return [
+            (system, replace(self, share=Fraction(number + 1, rounds)))
+            for number in range(rounds)
+            for system in (reversed(systems) if number % 2 else systems)
+        ]
+
+    def pending_windows(self, measured: Measurements) -> int:
+        return max(0, math.ceil(self.tps_windows * self.share) - len(measured.tps))
 
     def pending(self, measured: Measurements) -> list[str]:
         """Round by round, so that an interrupted run has some results for every fault."""
         done = [run.fault for run in measured.runs]
-        return [fault for index in range(self.runs) for fault in self.faults if done.count(fault) <= index]
+        runs = math.ceil(self.runs * self.share)
+        return [fault for index in range(runs) for fault in self.faults if done.count(fault) <= index]
 
 
 class Measurement:
@@ -76,7 +97,7 @@ class Measurement:
     def run(self) -> bool:
         """Returns whether all runs were made. A cluster that does not recover is built again."""
         errors = 0
-        while self.plan.pending(self.measured) and errors < MAX_ERRORS:
+        while not self._is_complete() and errors < MAX_ERRORS:
             try:
                 self._on_new_cluster()
             except LabError as error:
@@ -86,7 +107,10 @@ class Measurement:
                 self._keep_logs()
             finally:
                 self.store.save()
-        return not self.plan.pending(self.measured)
+        return self._is_complete()
+
+    def _is_complete(self) -> bool:
+        return not self.plan.pending(self.measured) and not self.plan.pending_windows(self.measured)
 
     def _on_new_cluster(self) -> None:
         hosts, measured = self.hosts, self.measured
@@ -95,7 +119,8 @@ class Measurement:
         hosts.build(self.system)
         with ExitStack() as stack:
             monitor = stack.enter_context(closing(Monitor(hosts)))
-            trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, self._ready)
+            port = POOLED_PORT if self.system.script == "matriarch.sh" else DIRECT_PORT
+            trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, self._ready, application_port=port)
             earlier = measured.needless_failovers
 
             def save() -> None:
@@ -109,10 +134,11 @@ class Measurement:
             settings = hosts.psql(monitor.primary, "checkpoint", "select name || '=' || setting from pg_settings")
             measured.settings = {name: value for name, _, value in (line.partition("=") for line in settings)}
             pgbench = stack.enter_context(closing(Pgbench(hosts, monitor, self.plan.clients)))
-            time.sleep(WARM_UP_S)
-            while len(measured.tps) < TPS_WINDOWS:
+            say(f"{self.system.title}: warming up for {self.plan.warm_up_s} s")
+            time.sleep(self.plan.warm_up_s)
+            while self.plan.pending_windows(measured):
                 began = time.monotonic()
-                time.sleep(self.plan.steady_s / TPS_WINDOWS)
+                time.sleep(self.plan.steady_s / self.plan.tps_windows)
                 measured.tps.append(pgbench.tps(began))
                 say(f"{self.system.title}: {measured.tps[-1]:.0f} TPS")
                 save()

@@ -10,6 +10,7 @@ from harness.outcome import Outcome
 # Matriarch, the Patroni it is compared with, and the heading of their ratio.
 PAIRS = (
     ("matriarch-async", "patroni-fast", "ratio, async"),
+    ("matriarch-async-9", "patroni-fast", "ratio, async at pg_rto 9"),
     ("matriarch-quorum", "patroni-sync", "ratio, quorum to synchronous"),
     ("matriarch-quorum", "patroni-fast", "ratio, quorum to async"),
 )
@@ -70,6 +71,7 @@ def summarize(systems: Mapping[str, Measurements], faults: Mapping[str, str]) ->
     rows = []
     for attribute, title, decimals, better in (
         ("outage_s", "outage, s", 2, "lower"),
+        ("application_outage_s", "outage for a libpq client, s", 2, "lower"),
         ("lost", "acknowledged writes lost", 0, ""),
         ("lost_bytes", "acknowledged WAL lost, bytes", 0, ""),
         ("streaming_s", "all standbys streaming, s", 1, "lower"),

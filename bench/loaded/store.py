@@ -6,6 +6,7 @@ from pathlib import Path
 
 from harness.commands import LabError
 from harness.outcome import Outcome
+from loaded.picture import chart
 from loaded.report import Measurements, differing_settings, summarize, table
 from results import replace
 
@@ -39,6 +40,8 @@ class Store:
         }
         replace(self.path, json.dumps(content, indent=1) + "\n")
         replace(self.path.with_suffix(".md"), self.text() + "\n")
+        outages = [row for row in summarize(self.systems, self.faults) if row.title.endswith(": outage, s")]
+        replace(self.path.with_suffix(".svg"), chart(outages, self.titles) + "\n")
 
     def text(self) -> str:
         paragraphs = [

@@ -1,9 +1,12 @@
 import tempfile
 import unittest
 from pathlib import Path
+from xml.etree import ElementTree
 
 from harness.commands import LabError
+from harness.outcome import longest_gap
 from loaded.measure import Plan
+from loaded.picture import chart
 from loaded.report import Figure, Measurements, differing_settings, figure, row, summarize, table
 from loaded.store import Store
 from tests.outcomes import outcome
@@ -14,7 +17,9 @@ FAULTS = {"host": "host lost", "cut": "primary cut off"}
 
 def measured() -> dict[str, Measurements]:
     return {
-        "matriarch-async": Measurements([outcome(outage_s=each) for each in (1.0, 2.0, 9.0)], tps=[970]),
+        "matriarch-async": Measurements(
+            [outcome(outage_s=each, application_outage_s=4.0) for each in (1.0, 2.0, 9.0)], tps=[970]
+        ),
         "patroni-fast": Measurements([outcome(outage_s=20.0, lost=3, streaming_s=None)], [1000], needless_failovers=2),
         "patroni-sync": Measurements(),
     }
@@ -36,6 +41,7 @@ class ReportTest(unittest.TestCase):
                 "|  | M | P | ratio, async |",
                 "| --- | --- | --- | --- |",
                 "| host lost: outage, s | **2.00** (1.00-9.00) | 20.00 | 10.00 |",
+                "| host lost: outage for a libpq client, s | 4.00 | timeout |  |",
                 "| host lost: acknowledged writes lost | 0 | 3 |  |",
                 "| host lost: all standbys streaming, s | 8.0 | timeout |  |",
                 "| steady TPS | 970 | 1,000 | 0.97 |",
@@ -50,6 +56,35 @@ class ReportTest(unittest.TestCase):
             "c": Measurements(),
         }
         self.assertEqual(differing_settings(systems), ["work_mem"])
+
+
+class TurnsTest(unittest.TestCase):
+    def test_systems_alternate_and_share_their_samples_between_rounds(self) -> None:
+        turns = Plan(["host"], 5, 50, 16, 75).turns(["a", "b"], 2)
+        self.assertEqual([system for system, _ in turns], ["a", "b", "b", "a"])
+        first, last = turns[0][1], turns[-1][1]
+        self.assertEqual((first.pending(Measurements()), first.pending_windows(Measurements())), (["host"] * 3, 3))
+        done = Measurements([outcome()] * 3, [1.0] * 3)
+        self.assertEqual((first.pending(done), first.pending_windows(done)), ([], 0))
+        self.assertEqual((last.pending(done), last.pending_windows(done)), (["host"] * 2, 2))
+
+
+class ApplicationOutageTest(unittest.TestCase):
+    def test_a_gap_counts_to_its_end_after_the_repair(self) -> None:
+        self.assertEqual(longest_gap([0, 20, 21, 22, 30, 50], since=21.5, until=25), 8)
+
+    def test_a_client_that_never_writes_again_has_no_figure(self) -> None:
+        self.assertIsNone(longest_gap([0, 1, 2], since=1.5, until=25))
+        self.assertIsNone(longest_gap([], since=1.5, until=25))
+
+
+class PictureTest(unittest.TestCase):
+    def test_bars_are_to_scale_and_a_timeout_has_none(self) -> None:
+        rows = [row("<host>", 2, {"matriarch-async": [1, 2, 3], "patroni-fast": [20], "patroni-sync": [None]})]
+        picture = ElementTree.fromstring(chart(rows, TITLES))
+        self.assertEqual([each.get("width") for each in picture.findall("{*}rect")[1:]], ["40.0", "400.0"])
+        texts = [each.text for each in picture.findall("{*}text")]
+        self.assertEqual(texts, ["<host>", "M", "2.00 s", "P", "20.00 s", "not measured", "timeout"])
 
 
 class ResumeTest(unittest.TestCase):
