@@ -33,17 +33,27 @@ record Repair(
     }
 
     Repair fitted(Fit found) {
-        return new Repair(Optional.of(found), mustClone, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
+        return new Repair(
+                Optional.of(found), mustClone, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
     }
 
     Repair unfitted() {
-        return new Repair(Optional.empty(), mustClone, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
+        return new Repair(
+                Optional.empty(), mustClone, failures, notBefore, why, checkNotBefore, checks, stall, rewindFailed);
     }
 
     /** Whether it fits could not be told, and is to be asked again then. */
     Repair unanswered(String reason, long next) {
         return new Repair(
-                Optional.empty(), mustClone, failures, next, Optional.of(reason), checkNotBefore, checks, stall, rewindFailed);
+                Optional.empty(),
+                mustClone,
+                failures,
+                next,
+                Optional.of(reason),
+                checkNotBefore,
+                checks,
+                stall,
+                rewindFailed);
     }
 
     Repair onlyAClone(boolean only) {
@@ -59,7 +69,8 @@ record Repair(
     }
 
     Repair failed(String reason, long next) {
-        return new Repair(fit, mustClone, failures + 1, next, Optional.of(reason), checkNotBefore, checks, stall, rewindFailed);
+        return new Repair(
+                fit, mustClone, failures + 1, next, Optional.of(reason), checkNotBefore, checks, stall, rewindFailed);
     }
 
     Repair tryAt(long next) {

@@ -125,7 +125,10 @@ class StandbyLeadingTest {
             var world = cloningFromTheOtherSite(fit);
             assertThat(isRebuilding(world)).isTrue();
 
-            world.fails(ServerWork.Clone.class).release().slow(ServerWork.Clone.class).runs(Duration.ofSeconds(5));
+            world.fails(ServerWork.Clone.class)
+                    .release()
+                    .slow(ServerWork.Clone.class)
+                    .runs(Duration.ofSeconds(5));
             assertThat(isRebuilding(world)).isFalse();
         }
     }

@@ -154,7 +154,8 @@ public final class LocalPostgres implements PostgresServer {
                 wal,
                 () -> postmaster
                         .running()
-                        .flatMap(process -> working.ask(ANSWER, new Look(pending)::at).toOptional()),
+                        .flatMap(process ->
+                                working.ask(ANSWER, new Look(pending)::at).toOptional()),
                 new RecoveryProgress(postmaster, processes, waiting),
                 new WalArchive(commands, new BackrestFiles(home)),
                 histories,
