@@ -26,7 +26,12 @@ launch() { # JAVA JAR AOT_CACHE ARGUMENT...
     local java=$1 jar=$2 cache=$3 options=("${COMMON_OPTIONS[@]}") huge=/sys/kernel/mm/transparent_hugepage/enabled
     shift 3
     case "${1:-}" in
-        server | demo | agent) ;;
+        server)
+            # Only the packages have this one.
+            cache=${cache%.aot}-server.aot
+            if [ -r "$cache" ]; then options+=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off); fi
+            ;;
+        demo | agent) ;;
         simulate)
             # Its threads share nothing and each has a small working set, so a concurrent collector only costs time.
             options+=(-XX:+UseSerialGC -XX:+UseCompactObjectHeaders)

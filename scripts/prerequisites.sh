@@ -136,6 +136,7 @@ missing_for_node() {
 missing_for_packaging() {
     missing_for_watchdog
     have mvn || printf 'maven\tbuilds Matriarch\n'
+    have ssh-keygen || printf "openssh-client\ta key for the server whose start is recorded\n"
     have rpmbuild || printf 'rpm\twrites the .rpm\n'
     have asciidoctor || printf 'asciidoctor\twrites the man pages\n'
 }
