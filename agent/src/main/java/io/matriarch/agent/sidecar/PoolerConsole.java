@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.runtime.Deadline;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -35,9 +36,6 @@ final class PoolerConsole {
 
     /** PAUSE answers when all transactions have ended, and holds without an answer too: one long transaction holds up nobody. */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(1);
-
-    /** Longer than {@code server_connect_timeout}. */
-    private static final Duration SERVER_LOGIN = Duration.ofSeconds(3);
 
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
@@ -213,19 +211,22 @@ final class PoolerConsole {
         }
     }
 
-    /**
-     * Waits for the server logins that are under way, and lets no pool grow until the next RELOAD. That counts a login which it cuts short as failed,
-     * and the pool then turns clients away until another has succeeded.
-     */
-    void stopServerLogins() throws IOException {
-        // The limits hold back new connections only. 0 would mean no limit.
-        tell(List.of("SET max_db_connections = 1", "SET max_user_connections = 1", "SET reserve_pool_timeout = 0"));
-        waiting.until(waiting.deadline(SERVER_LOGIN), BETWEEN_LOOKS.multipliedBy(10), () -> {
+    /** Closing the result gives these settings the values that they have now. */
+    Closeable restorerOf(List<String> settings) throws IOException {
+        var commands = ask("SHOW CONFIG").stream()
+                .filter(row -> settings.contains(row.getOrDefault("key", "")))
+                .map(row -> "SET %s = '%s'".formatted(row.get("key"), row.get("value")))
+                .toList();
+        return () -> {
+            // An interrupted thread cannot connect.
+            var interrupted = Thread.interrupted();
             try {
-                return ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login")));
-            } catch (IOException reportedByTheReload) {
-                return true;
+                tell(commands);
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
             }
-        });
+        };
     }
 }

@@ -273,9 +273,12 @@ final class SidecarProcess {
         try {
             var reload = new PoolerReload(sidecar, console.ask("SHOW DATABASES"));
             if (reload.onlyMovesToNextPort()) {
-                console.stopServerLogins();
+                try (var _ = PoolGrowth.stop(console, waiting)) {
+                    console.tell(reload.commands());
+                }
+            } else {
+                console.tell(reload.commands());
             }
-            console.tell(reload.commands());
             StaleServerConnections.close(console, waiting);
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.

@@ -66,22 +66,8 @@ final class StaleServerConnections {
             return;
         }
         LOG.warn("closing PgBouncer's connections of {} to the former primary, which is unreachable", affected);
-        var reset = console.ask("SHOW CONFIG").stream()
-                .filter(row -> CHANGED_SETTINGS.contains(row.getOrDefault("key", "")))
-                .map(row -> "SET %s = '%s'".formatted(row.get("key"), row.get("value")))
-                .toList();
-        try {
+        try (var _ = console.restorerOf(CHANGED_SETTINGS)) {
             expire();
-        } finally {
-            // An interrupted thread cannot connect.
-            var interrupted = Thread.interrupted();
-            try {
-                console.tell(reset);
-            } finally {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
         }
     }
 

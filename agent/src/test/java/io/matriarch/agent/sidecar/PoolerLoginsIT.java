@@ -167,14 +167,16 @@ final class PoolerLoginsIT {
     }
 
     @Test
-    void noServerLoginBeginsBetweenTheLastLookAndTheReload() throws Exception {
+    void aPoolDoesNotGrowAroundAReloadAndOthersKeepTheirConnections() throws Exception {
         try (var busy = connect(SHOP, "alice", "");
                 var next = connect(SHOP, "alice", "")) {
             busy.setAutoCommit(false);
             assertThat(userOf(busy)).isEqualTo("alice");
             var settings = show("CONFIG");
 
-            console.stopServerLogins();
+            assertThat(logIn("bob", "")).isEqualTo("bob");
+
+            var stopped = PoolGrowth.stop(console, WAITING);
             var statement = inBackground(() -> userOf(next));
 
             asserting(
@@ -185,9 +187,14 @@ final class PoolerLoginsIT {
                                     .containsEntry("sv_active", "1")
                                     .containsEntry("sv_login", "0")
                                     .doesNotContainEntry("maxwait", "0")));
-            console.tell(List.of("RELOAD"));
+            assertThat(show("SERVERS")).anySatisfy(row -> assertThat(row).containsEntry("user", "bob"));
+            stopped.close();
             assertThat(statement.get()).isEqualTo("alice");
             assertThat(userOf(busy)).isEqualTo("alice");
+            assertThat(show("CONFIG")).isEqualTo(settings);
+
+            var _ = PoolGrowth.stop(console, WAITING);
+            console.tell(List.of("RELOAD"));
             assertThat(show("CONFIG")).isEqualTo(settings);
         }
     }

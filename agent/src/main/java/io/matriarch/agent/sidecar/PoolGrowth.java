@@ -1,0 +1,37 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.agent.postgres.Waiting;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Keeps PgBouncer's pools from growing around a RELOAD that changes their server. That counts a server login which it cuts short as failed, and the
+ * pool then turns clients away until another has succeeded. An empty pool can still begin a login, and so can one below a declared {@code pool_size}.
+ */
+final class PoolGrowth {
+
+    /** A pool opens one connection at a time. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final List<String> CHANGED_SETTINGS = List.of("default_pool_size", "reserve_pool_timeout");
+
+    private PoolGrowth() {}
+
+    /** Returns once the logins that are under way have ended. Pools grow again after a RELOAD, or when the result is closed. */
+    static Closeable stop(PoolerConsole console, Waiting waiting) throws IOException {
+        var restore = console.restorerOf(CHANGED_SETTINGS);
+        // Not max_db_connections, for which one pool closes the idle connections of another.
+        console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
+        waiting.until(waiting.deadline(TIMEOUT), POLL_INTERVAL, () -> {
+            try {
+                return console.ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login")));
+            } catch (IOException reportedByTheReload) {
+                return true;
+            }
+        });
+        return restore;
+    }
+}
