@@ -21,6 +21,12 @@ require_servers_of() { # ARGUMENT...
     esac
 }
 
+# Adds to the caller's options. The JVM ignores a cache of another JDK or jar, which needs no warning, but refuses to start with both a cache and CDS options.
+use_cache() { # FILE
+    [[ -r $1 && ! "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -Xshare:|SharedArchive|SharedClassList|LoadedClassList|ArchiveClassesAtExit ]] || return 0
+    options+=(-XX:AOTCache="$1" -Xlog:aot=off -Xlog:cds=off)
+}
+
 # Replaces this shell with the JVM. The AOT cache is optional.
 launch() { # JAVA JAR AOT_CACHE ARGUMENT...
     local java=$1 jar=$2 cache=$3 options=("${COMMON_OPTIONS[@]}") huge=/sys/kernel/mm/transparent_hugepage/enabled
@@ -28,8 +34,7 @@ launch() { # JAVA JAR AOT_CACHE ARGUMENT...
     case "${1:-}" in
         server)
             # Only the packages have this one.
-            cache=${cache%.aot}-server.aot
-            if [ -r "$cache" ]; then options+=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off); fi
+            use_cache "${cache%.aot}-server.aot"
             ;;
         demo | agent) ;;
         simulate)
@@ -43,8 +48,7 @@ launch() { # JAVA JAR AOT_CACHE ARGUMENT...
             ;;
         *)
             options+=("${CLIENT_OPTIONS[@]}")
-            # The JVM ignores a cache of another JDK or jar; that needs no warning.
-            if [ -r "$cache" ]; then options+=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off); fi
+            use_cache "$cache"
             ;;
     esac
     require_servers_of "$@"

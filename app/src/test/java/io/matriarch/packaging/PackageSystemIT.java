@@ -270,7 +270,7 @@ final class PackageSystemIT {
 
     /** With these options the JVM fails where it would otherwise ignore its CDS archive or its AOT cache. */
     private void assertUsesItsCaches(int host) {
-        hosts.run(host, "JAVA_OPTS=-Xshare:on matriarch agent --help").orThrow();
+        hosts.run(host, "JAVA_OPTS=-Xshare:on matriarch server --help").orThrow();
         hosts.run(host, "JAVA_OPTS=-XX:AOTMode=on matriarch server --help").orThrow();
         hosts.run(host, "JAVA_OPTS=-XX:AOTMode=on matriarch --version").orThrow();
     }
