@@ -9,7 +9,7 @@ from harness.commands import LabError, wait_until
 from harness.faults import FAULTS, Fault
 from harness.hosts import Hosts
 from harness.monitor import Monitor
-from harness.outcome import Outcome
+from harness.outcome import Outcome, longest_gap
 from harness.topology import Topology
 from harness.writes import Writes
 
@@ -49,7 +49,8 @@ class Trials:
             beside = primary if fault is FAULTS["cut"] else None
             with contextlib.closing(Writes(self.hosts, beside, self.application_port)) as writes:
                 time.sleep(lead_in_s)
-                if self._await_write(writes, began) and self.monitor.primary == primary and self.monitor.whole(began):
+                writing = self._await_write(writes, began) and self._await_application(writes, began)
+                if writing and self.monitor.primary == primary and self.monitor.whole(began):
                     target = {"primary": primary, "standby": self.monitor.standbys()[standby], "ctl": "ctl"}
                     with self.accounting_for(fault):
                         return self._measure(fault, target[fault.target], writes)
@@ -57,6 +58,11 @@ class Trials:
 
     def _await_write(self, writes: Writes, since: float, other_than: str | None = None) -> bool:
         return wait_until(lambda: writes.acknowledged_since(since, other_than), self.failover_timeout_s, 0.25)
+
+    def _await_application(self, writes: Writes, since: float) -> bool:
+        return not self.application_port or wait_until(
+            lambda: max(writes.application_times(), default=0) >= since, self.failover_timeout_s, 0.25
+        )
 
     def _measure(self, fault: Fault, target: str, writes: Writes) -> Outcome:
         before, at = self.monitor.now(), time.monotonic()
@@ -71,8 +77,7 @@ class Trials:
             writes.seen.read()
             outage = writes.seen.outage(at, repaired)
         streaming = self._await_rejoin(writes, at)
-        if self.application_port:
-            wait_until(lambda: writes.application_outage(at, repaired) is not None, self.failover_timeout_s, 0.25)
+        self._await_application(writes, repaired)
         until = time.monotonic()
         writes.close()
         after = self.monitor.now()
@@ -95,7 +100,7 @@ class Trials:
             lost_bytes=lost_bytes,
             needless_failovers=changes - justified,
             remainder_bytes=remainder_bytes,
-            application_outage_s=writes.application_outage(at, repaired),
+            application_outage_s=longest_gap(writes.application_times(), at, repaired),
         )
 
     def _await_rejoin(self, writes: Writes, at: float) -> float | None:

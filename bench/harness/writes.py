@@ -5,7 +5,6 @@ import subprocess
 
 from harness.hosts import Hosts
 from harness.loss import lost_bytes, remainder_bytes, switch_point
-from harness.outcome import longest_gap
 from harness.topology import Topology
 from lab import Writer
 from observed import Observation, read
@@ -36,10 +35,9 @@ class Writes:
             writer.stop()
         self.seen.read()
 
-    def application_outage(self, since: float, repaired: float) -> float | None:
-        """None if there is no such client, or it did not write before the fault and after the repair."""
-        times = [write.at for write in read(self._application.notes)] if self._application else []
-        return longest_gap(times, since, repaired)
+    def application_times(self) -> list[float]:
+        """When the writes of the client on `application_port` were acknowledged."""
+        return [write.at for write in read(self._application.notes)] if self._application else []
 
     def acknowledged_since(self, since: float, other_than: str | None = None) -> bool:
         self.seen.read()
