@@ -14,25 +14,6 @@ class ReportDeltasTest {
 
     private static final int FIGURES = 19;
 
-    /** Has every figure; {@code %n$} is the nth of format 1. */
-    private static final String REPORT = """
-            {"type":"report","report":{"sequence":%1$d,"instance":"pg-test-2","accepted":1,
-             "postgres":{"state":"RUNNING","role":"STANDBY","system":"1","timeline":1,"position":"0/%2$X","replayed":"0/%3$X",
-              "upstream":{"address":"10.0.0.1","streaming":true,"silence":"PT0.%4$09dS","received":"0/%5$X"},
-              "standbys":[{"applicationName":"pg-test-3","state":"streaming","sent":"0/%6$X","flushed":"0/%7$X","replayed":"0/%8$X"}],
-              "version":150018,"failure":null,
-              "supplies":{"connections":%9$d,"dataDisk":{"freeBytes":%10$d,"totalBytes":9},"walDisk":{"freeBytes":%11$d,"totalBytes":9},
-               "behind":"PT0.%12$09dS",
-               "space":{"volumes":[{"name":"data","holdsWal":true,"freeBytes":%13$d,"totalBytes":9}],"refusesWrites":false,"steps":[]}},
-              "replay":{"paused":false,"upstreamEnd":"0/%14$X"}},
-             "heldEpoch":null,"authority":"PT0.%15$09dS","activity":null,"outcomes":[],"obstacle":null,"pledged":null,"ailment":null,
-             "troubles":[],"appeal":null,
-             "site":{"own":{"generation":0,"role":"STANDBY"},"problems":[],"rebuilding":false,
-              "servers":[{"address":"10.9.0.1","system":"1","primary":true,"timeline":1,"mismatches":[],"slots":[],
-                          "position":"0/%16$X","behind":"PT0.%17$09dS"}],
-              "lastPrimary":{"address":"10.9.0.1","system":"1","primary":true,"timeline":1,"mismatches":[],"slots":[],
-                             "position":"0/%18$X","behind":"PT0.%19$09dS"}}}}""";
-
     private final ReportDeltas agent = new ReportDeltas();
     private final ReportDeltas orchestrator = new ReportDeltas();
 
@@ -79,8 +60,25 @@ class ReportDeltasTest {
         }
     }
 
+    /** Has every figure; {@code %n$} is the nth of format 1. */
     private static String report(LongStream figures) {
-        return REPORT.formatted(figures.limit(FIGURES).boxed().toArray());
+        return """
+            {"type":"report","report":{"sequence":%1$d,"instance":"pg-test-2","accepted":1,
+             "postgres":{"state":"RUNNING","role":"STANDBY","system":"1","timeline":1,"position":"0/%2$X","replayed":"0/%3$X",
+              "upstream":{"address":"10.0.0.1","streaming":true,"silence":"PT0.%4$09dS","received":"0/%5$X"},
+              "standbys":[{"applicationName":"pg-test-3","state":"streaming","sent":"0/%6$X","flushed":"0/%7$X","replayed":"0/%8$X"}],
+              "version":150018,"failure":null,
+              "supplies":{"connections":%9$d,"dataDisk":{"freeBytes":%10$d,"totalBytes":9},"walDisk":{"freeBytes":%11$d,"totalBytes":9},
+               "behind":"PT0.%12$09dS",
+               "space":{"volumes":[{"name":"data","holdsWal":true,"freeBytes":%13$d,"totalBytes":9}],"refusesWrites":false,"steps":[]}},
+              "replay":{"paused":false,"upstreamEnd":"0/%14$X"}},
+             "heldEpoch":null,"authority":"PT0.%15$09dS","activity":null,"outcomes":[],"obstacle":null,"pledged":null,"ailment":null,
+             "troubles":[],"appeal":null,
+             "site":{"own":{"generation":0,"role":"STANDBY"},"problems":[],"rebuilding":false,
+              "servers":[{"address":"10.9.0.1","system":"1","primary":true,"timeline":1,"mismatches":[],"slots":[],
+                          "position":"0/%16$X","behind":"PT0.%17$09dS"}],
+              "lastPrimary":{"address":"10.9.0.1","system":"1","primary":true,"timeline":1,"mismatches":[],"slots":[],
+                             "position":"0/%18$X","behind":"PT0.%19$09dS"}}}}""".formatted(figures.limit(FIGURES).boxed().toArray());
     }
 
     /** Returns the line that was sent. */

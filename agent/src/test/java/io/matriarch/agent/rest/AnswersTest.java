@@ -558,7 +558,7 @@ class AnswersTest {
             return NOW;
         };
         try (var server = RestServer.start(
-                        InetAddress.getLoopbackAddress(), 0, () -> Optional.of(seen.get()), NOBODY, clock);
+                        InetAddress.getLoopbackAddress(), 0, () -> Optional.ofNullable(seen.get()), NOBODY, clock);
                 var client = HttpClient.newHttpClient()) {
             server.snapshotChanged();
             var check = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary"))

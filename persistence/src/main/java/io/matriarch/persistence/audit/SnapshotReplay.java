@@ -17,7 +17,7 @@ record SnapshotReplay(EventLog log, int reach) {
     Optional<StateAt> at(ClusterName cluster, long sequence) {
         return log.snapshot(cluster, sequence).flatMap(start -> {
             var wanted = sequence - start.sequence();
-            var entries = log.read(cluster, start.sequence() + 1, (int) Math.clamp(wanted, 1, reach));
+            var entries = log.read(cluster, start.sequence() + 1, Math.clamp(wanted, 1, reach));
             return wanted <= reach || entries.size() < reach
                     ? Optional.of(Replay.upTo(start, entries.iterator(), sequence))
                     : Optional.empty();
