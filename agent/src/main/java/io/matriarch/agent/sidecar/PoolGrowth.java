@@ -1,7 +1,6 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Waiting;
-import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,18 +19,33 @@ final class PoolGrowth {
 
     private PoolGrowth() {}
 
-    /** Returns once the logins that are under way have ended. Pools grow again after a RELOAD, or when the result is closed. */
-    static Closeable stop(PoolerConsole console, Waiting waiting) throws IOException {
+    interface Reload {
+        void run() throws IOException;
+    }
+
+    /**
+     * Runs {@code reload} once the logins that are under way have ended. Its RELOAD takes the settings from the file again. They are put back only
+     * after a failure, because the values found here can be those that a killed agent left.
+     */
+    static void stopUntil(PoolerConsole console, Waiting waiting, Reload reload) throws IOException {
         var restore = console.restorerOf(CHANGED_SETTINGS);
-        // Not max_db_connections, for which one pool closes the idle connections of another.
-        console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
-        waiting.until(waiting.deadline(TIMEOUT), POLL_INTERVAL, () -> {
-            try {
-                return console.ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login")));
-            } catch (IOException reportedByTheReload) {
-                return true;
+        try {
+            // Not max_db_connections, for which one pool closes the idle connections of another.
+            console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
+            waiting.until(waiting.deadline(TIMEOUT), POLL_INTERVAL, () -> noLoginIsUnderWay(console));
+            reload.run();
+        } catch (IOException | RuntimeException failure) {
+            try (restore) {
+                throw failure;
             }
-        });
-        return restore;
+        }
+    }
+
+    private static boolean noLoginIsUnderWay(PoolerConsole console) {
+        try {
+            return console.ask("SHOW POOLS").stream().allMatch(pool -> "0".equals(pool.get("sv_login")));
+        } catch (IOException reportedByTheReload) {
+            return true;
+        }
     }
 }

@@ -273,9 +273,7 @@ final class SidecarProcess {
         try {
             var reload = new PoolerReload(sidecar, console.ask("SHOW DATABASES"));
             if (reload.onlyMovesToNextPort()) {
-                try (var _ = PoolGrowth.stop(console, waiting)) {
-                    console.tell(reload.commands());
-                }
+                PoolGrowth.stopUntil(console, waiting, () -> console.tell(reload.commands()));
             } else {
                 console.tell(reload.commands());
             }

@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PasswordLookup;
@@ -176,27 +177,47 @@ final class PoolerLoginsIT {
 
             assertThat(logIn("bob", "")).isEqualTo("bob");
 
-            var stopped = PoolGrowth.stop(console, WAITING);
-            var statement = inBackground(() -> userOf(next));
+            var statement = new CompletableFuture<String>();
+            PoolGrowth.stopUntil(console, WAITING, () -> {
+                var _ = statement.completeAsync(() -> userOf(next), Thread::startVirtualThread);
+                asserting(
+                        LIMIT,
+                        () -> assertThat(show("POOLS"))
+                                .anySatisfy(pool -> assertThat(pool)
+                                        .containsEntry("cl_waiting", "1")
+                                        .containsEntry("sv_active", "1")
+                                        .containsEntry("sv_login", "0")
+                                        .doesNotContainEntry("maxwait", "0")));
+                assertThat(show("SERVERS")).anySatisfy(row -> assertThat(row).containsEntry("user", "bob"));
+                console.tell(List.of("RELOAD"));
+            });
 
-            asserting(
-                    LIMIT,
-                    () -> assertThat(show("POOLS"))
-                            .anySatisfy(pool -> assertThat(pool)
-                                    .containsEntry("cl_waiting", "1")
-                                    .containsEntry("sv_active", "1")
-                                    .containsEntry("sv_login", "0")
-                                    .doesNotContainEntry("maxwait", "0")));
-            assertThat(show("SERVERS")).anySatisfy(row -> assertThat(row).containsEntry("user", "bob"));
-            stopped.close();
             assertThat(statement.get()).isEqualTo("alice");
             assertThat(userOf(busy)).isEqualTo("alice");
             assertThat(show("CONFIG")).isEqualTo(settings);
-
-            var _ = PoolGrowth.stop(console, WAITING);
-            console.tell(List.of("RELOAD"));
-            assertThat(show("CONFIG")).isEqualTo(settings);
         }
+    }
+
+    @Test
+    void poolsGrowAgainAfterAFailedReload() {
+        var settings = show("CONFIG");
+
+        assertThatThrownBy(() -> PoolGrowth.stopUntil(console, WAITING, () -> {
+                    throw new IOException("no reload");
+                }))
+                .hasMessage("no reload");
+
+        assertThat(show("CONFIG")).isEqualTo(settings);
+    }
+
+    @Test
+    void aRepeatedReloadDoesNotKeepTheSettingsThatAKilledAgentLeft() throws IOException {
+        var settings = show("CONFIG");
+        console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
+
+        PoolGrowth.stopUntil(console, WAITING, () -> console.tell(List.of("RELOAD")));
+
+        assertThat(show("CONFIG")).isEqualTo(settings);
     }
 
     @Test
