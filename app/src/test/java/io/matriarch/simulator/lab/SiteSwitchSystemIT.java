@@ -110,8 +110,12 @@ final class SiteSwitchSystemIT {
             if (!killedAt.equals(": checkpoint on")) {
                 assertThat(run.exitCode()).as(run.output()).isZero();
             }
+            // The command reads the journal. The log lacks an event that was written just before the kill.
+            var end = from.name() + " is the standby of";
+            lab.await(
+                    "the end of the switch",
+                    () -> run.output().contains(end) || lab.log().indexOf(end, logged) > 0);
         }
-        lab.await("the end of the switch", () -> lab.log().indexOf(from.name() + " is the standby of", logged) > 0);
         assertThat(from.primaries()).isEmpty();
         assertThat(to.sql(
                         "select count(*) from pg_logical_slot_get_changes('changes', null, null) where strpos(data, '%s') > 0"
