@@ -27,7 +27,8 @@ record SnapshotReplay(EventLog log, int reach) {
     /** An event that bears an earlier time than those before it counts only if it is within reach. */
     Optional<StateAt> at(ClusterName cluster, Instant time) {
         var newest = log.snapshot(cluster, Long.MAX_VALUE);
-        return newest.flatMap(_ -> log.snapshot(cluster, lastEventUpTo(cluster, time)))
+        return newest.map(_ ->
+                        log.snapshot(cluster, lastEventUpTo(cluster, time)).orElseGet(() -> Replay.nothing(cluster)))
                 .flatMap(start -> {
                     var entries = log.read(cluster, start.sequence() + 1, reach);
                     return entries.size() < reach || !endsBy(entries, time)

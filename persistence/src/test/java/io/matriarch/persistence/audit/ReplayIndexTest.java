@@ -105,6 +105,15 @@ class ReplayIndexTest {
     }
 
     @Test
+    void aTimeBeforeTheFirstSnapshotReadsAFewEvents() {
+        IntStream.range(0, 1_000).forEach(this::append);
+        snapshots.addAll(List.of(4L, 999L));
+
+        assertThat(index.at(CLUSTER, Instant.EPOCH.plusSeconds(1)).sequence()).isEqualTo(2);
+        assertThat(eventsRead).isLessThan(30);
+    }
+
+    @Test
     void readsAFewEventsOnceTheJournalIsIndexed() {
         IntStream.range(0, 401).forEach(this::append);
         index.at(CLUSTER, Long.MAX_VALUE);
