@@ -3,7 +3,6 @@ import axe from "axe-core";
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Browser, chromium, type Page } from "playwright-core";
 import type { Cluster, HistoryLine, State, Token } from "../../main/web/api/types";
 import { type Demo, startDemo } from "./demo";
@@ -62,21 +61,6 @@ async function event(type: string): Promise<HistoryLine> {
   return found;
 }
 
-/** A primary that crashes with a commit on its way to the standbys is restarted in place, and the demo's client commits all the time. */
-async function crashUntilFailover() {
-  const count = async (type: string) =>
-    (await demo.api<HistoryLine[]>(`${CLUSTER}/history`)).filter((line) => line.type === type).length;
-  const deadline = Date.now() + TIMEOUT_MS;
-  for (let crashes = 0; (await count("failover-started")) === 0; await sleep(200)) {
-    assert.ok(Date.now() < deadline, `no failover after ${crashes} crashes`);
-    const { rows } = await demo.api<Cluster>(CLUSTER);
-    if ((await count("leader-recovered")) === crashes && rows.filter((row) => row.state === "streaming").length === 2) {
-      demo.killFirstPrimary();
-      crashes++;
-    }
-  }
-}
-
 /** Confirms the open dialog, waits for the operation's end, and closes the dialog. */
 async function confirm(action: string, screenshot?: string) {
   // The previous operation may have added events since the dialog was opened.
@@ -112,7 +96,7 @@ const steps: Record<string, () => Promise<void>> = {
         observer.disconnect();
       }).observe(document.body, { subtree: true, attributes: true });
     }, first);
-    await crashUntilFailover();
+    await demo.killFirstPrimary();
     const followedAt = Number(await page.locator("body[data-followed-at]").getAttribute("data-followed-at"));
     await drawn(await leader(), "primary, running");
     const { at } = await event("failover-completed");

@@ -1,7 +1,8 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 
 const JAVA = process.env.JAVA_HOME ? `${process.env.JAVA_HOME}/bin/java` : "java";
 const MATRIARCH = ["--sun-misc-unsafe-memory-access=allow", "-jar", "../app/target/matriarch.jar"];
@@ -33,9 +34,14 @@ export async function startDemo() {
   return {
     url,
     api,
-    /** Kills the postmaster of the instance that was the primary when the demo became ready. */
-    killFirstPrimary() {
+    /**
+     * Kills the postmaster of the instance that was the primary when the demo became ready. The client's backend is stopped first, because a
+     * primary with WAL that no standby has received is restarted instead of replaced.
+     */
+    async killFirstPrimary() {
       const pid = Number.parseInt(readFileSync(printed(/head -1 (\S+)\)/), "utf8"));
+      execFileSync("pkill", ["-STOP", "-P", String(pid), "-f", ": demo demo "]);
+      await sleep(400);
       process.kill(pid, "SIGKILL");
     },
     async stop() {
