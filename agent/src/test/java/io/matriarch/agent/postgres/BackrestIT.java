@@ -250,7 +250,7 @@ class BackrestIT {
     private static void awaitArchived(Herd.Animal leader, String file) {
         Eventually.asserting(
                 Herd.LIMIT,
-                () -> assertThat(leader.query("SELECT last_archived_wal FROM pg_stat_archiver"))
+                () -> assertThat(leader.query("SELECT coalesce(last_archived_wal, '') FROM pg_stat_archiver"))
                         .isGreaterThanOrEqualTo(file));
     }
 

@@ -175,7 +175,7 @@ class StorageIT {
             var last = one.query("SELECT pg_walfile_name(pg_switch_wal())");
             Eventually.asserting(
                     Herd.LIMIT,
-                    () -> assertThat(one.query("SELECT last_archived_wal FROM pg_stat_archiver"))
+                    () -> assertThat(one.query("SELECT coalesce(last_archived_wal, '') FROM pg_stat_archiver"))
                             .isGreaterThanOrEqualTo(last));
             Herd.assertDone(backups.restore(
                     one.settings(), restore, Restoration.to(new RecoveryTarget.RestorePoint("here")), _ -> {}));
