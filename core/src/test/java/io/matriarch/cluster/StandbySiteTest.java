@@ -7,7 +7,10 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteReport;
 import io.matriarch.protocol.internal.site.SiteRequest;
@@ -110,6 +113,57 @@ final class StandbySiteTest {
         assertThat(failovers(quorum)).containsExactly(Scene.instance(1), Scene.instance(2));
     }
 
+    @Test
+    void membersStayPromotableLongAfterTheLastCommitOfTheOtherSite() {
+        scene.withSite(1, site(false))
+                .cutOffStandbyAt(3, "0/4000000")
+                .lastReplayedACommitLongAgo(3)
+                .commanded(promote(SiteRequest.Force.WITHOUT_PRIMARY));
+
+        assertThat(failovers(scene)).containsExactly(Scene.instance(3));
+    }
+
+    @Test
+    void aSiteThatSendsWalThroughItsVirtualIpIsNotLost() {
+        var virtualIp = new NodeAddress("10.9.0.100");
+        var standby = Scene.aStandbyClusterOf(
+                new UpstreamSpec(virtualIp, 5432), scene.state().settings());
+
+        assertThat(streaming(standby, virtualIp, Duration.ofSeconds(1))
+                        .decide(promote(SiteRequest.Force.WITHOUT_PRIMARY)))
+                .asString()
+                .contains("10.9.0.100 answers no query, but sends WAL");
+    }
+
+    @Test
+    void positionsOnDifferentTimelinesDoNotUnderstateTheLoss() {
+        var primary = new PeerServer(
+                PEER,
+                scene.state().system().orElseThrow(),
+                true,
+                new Timeline(2),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Lsn.parse("0/1000000"),
+                Optional.empty());
+        scene.withSite(
+                1,
+                new SiteReport(
+                        SiteRecord.of(0, SiteRole.STANDBY),
+                        List.of(),
+                        List.of(PEER + ": timed out"),
+                        Optional.of(primary),
+                        Optional.empty(),
+                        false));
+
+        assertThat(scene.decide(promote(SiteRequest.Force.WITHOUT_PRIMARY)))
+                .asString()
+                .contains("all that pg-east has committed on timelines after 1, and after ");
+    }
+
     private static List<InstanceId> failovers(Scene scene) {
         return scene.recorded().stream()
                 .flatMap(event -> event instanceof FailoverStarted started ? Stream.of(started.to()) : Stream.empty())
@@ -117,8 +171,12 @@ final class StandbySiteTest {
     }
 
     private Scene streamingFromPeer(Duration silence) {
+        return streaming(scene, PEER, silence);
+    }
+
+    private static Scene streaming(Scene scene, NodeAddress sender, Duration silence) {
         var own = scene.seen().node(Scene.instance(1)).report().orElseThrow().postgres();
-        var upstream = new PostgresReport.Upstream(Optional.of(PEER), true, Optional.of(silence), own.position());
+        var upstream = new PostgresReport.Upstream(Optional.of(sender), true, Optional.of(silence), own.position());
         var server = new PostgresReport(
                 own.state(),
                 own.role(),

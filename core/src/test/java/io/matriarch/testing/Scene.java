@@ -332,6 +332,10 @@ public final class Scene {
         return said(seq, Optional.of(Ailment.OUT_OF_REACH_OF_ETCD), Optional.empty());
     }
 
+    public Scene lastReplayedACommitLongAgo(int seq) {
+        return said(seq, Optional.of(Ailment.FAR_BEHIND), Optional.empty());
+    }
+
     private Scene ailingAt(int seq, String lsn, Ailment ailment) {
         var before = seen;
         primaryAt(seq, lsn);

@@ -56,14 +56,25 @@ record SiteLag(SiteView view) {
         return own.flatMap(PostgresReport::position).map(end::bytesAheadOf).orElse(0L);
     }
 
+    /** A site that has not been rewound yet has a position on its own fork, which says nothing about those. */
+    private String laterTimelines() {
+        return view.server(view.furthest())
+                .flatMap(PostgresReport::timeline)
+                .filter(own -> Stream.concat(view.lastPrimaries(), view.peerServers())
+                        .anyMatch(server -> server.timeline().compareTo(own) > 0))
+                .map(own -> "on timelines after %d, and ".formatted(own.value()))
+                .orElse("");
+    }
+
     /** What a promotion without a token gives up, for people. */
     String possibleLoss() {
         if (view.record().role() == SiteRole.FENCED) {
             return "all that %s has committed since its promotion".formatted(view.peer());
         }
-        return "all that %s has committed after %s%s: at least %d bytes of WAL, and there is no upper bound"
+        return "all that %s has committed %safter %s%s: at least %d bytes of WAL, and there is no upper bound"
                 .formatted(
                         view.peer(),
+                        laterTimelines(),
                         view.server(view.furthest())
                                 .flatMap(PostgresReport::position)
                                 .map(Lsn::toString)

@@ -160,9 +160,15 @@ record SiteView(DecisionContext context) {
                                 .filter(silence -> silence.compareTo(SENDER_SILENCE) < 0)
                                 .isPresent())
                 .flatMap(PostgresReport.Upstream::address)
-                .filter(sender ->
-                        pair().filter(pair -> pair.hosts().contains(sender)).isPresent()
-                                && peerServers().map(PeerServer::address).noneMatch(sender::equals));
+                .filter(sender -> pair().filter(pair -> pair.hosts().contains(sender) || isUpstream(sender))
+                                .isPresent()
+                        && peerServers().map(PeerServer::address).noneMatch(sender::equals));
+    }
+
+    private boolean isUpstream(NodeAddress address) {
+        return state().upstream()
+                .filter(upstream -> upstream.address().equals(address))
+                .isPresent();
     }
 
     /** The other site in the primary's {@code pg_stat_replication}. */
@@ -210,9 +216,13 @@ record SiteView(DecisionContext context) {
         return state().instances().values().stream()
                 .filter(member -> member.spec().mayLead() && member.task().isEmpty())
                 .map(InstanceState::id)
-                .filter(id ->
-                        report(id).filter(report -> !report.couldNotLead()).isPresent()
-                                && context.seen().node(id).isRunningStandby());
+                .filter(id -> report(id).filter(SiteView::couldLead).isPresent()
+                        && context.seen().node(id).isRunningStandby());
+    }
+
+    /** The age of the last replayed commit says nothing here: it grows on every member once the other site has stopped writing. */
+    private static boolean couldLead(AgentReport report) {
+        return !report.couldNotLead() || report.ailment().equals(Optional.of(AgentReport.Ailment.FAR_BEHIND));
     }
 
     /** The leader, unless a former one has come back on a later timeline or with more WAL. */
