@@ -42,7 +42,10 @@ final class RepairProgress {
 
     /** The standby streams from its upstream. */
     static void streams(Turn turn) {
-        if (turn.repair.fit().isPresent() || turn.repair.checks() > 0 || turn.repair.failures() > 0) {
+        if (turn.repair.fit().isPresent()
+                || turn.repair.checks() > 0
+                || turn.repair.failures() > 0
+                || !turn.repair.stall().equals(Stall.NONE)) {
             reset(turn);
         }
     }

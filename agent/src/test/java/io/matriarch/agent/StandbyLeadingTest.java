@@ -133,6 +133,15 @@ class StandbyLeadingTest {
         }
     }
 
+    @Test
+    void aCloneIsForgottenOnceItStreams() {
+        var world = cloningFromTheOtherSite(new Fit.WalRemoved("gone"));
+        world.fit = new Fit.CanStream();
+        world.release().runs(Duration.ofSeconds(30));
+
+        assertThat(world.state.repair().stall()).isEqualTo(Stall.NONE);
+    }
+
     private static boolean isRebuilding(AgentWorld world) {
         return world.report().site().orElseThrow().rebuilding();
     }

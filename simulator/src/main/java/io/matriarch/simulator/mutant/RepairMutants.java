@@ -2,7 +2,6 @@ package io.matriarch.simulator.mutant;
 
 import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.NONE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
 import static io.matriarch.simulator.mutant.Constants.ZERO;
 import static io.matriarch.simulator.mutant.Exposure.drawn;
@@ -12,6 +11,7 @@ import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
 import static io.matriarch.simulator.mutant.Mutation.replaceCall;
+import static io.matriarch.simulator.mutant.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -85,9 +85,7 @@ final class RepairMutants {
                                 .and(22, 23, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(29, 30, 0, new Fault.PostmasterKilled(Target.STANDBY)),
                         Invariant.NO_FLAPPING,
-                        callYields("agent.RepairProgress#streams", "agent.Repair#fit", EMPTY),
-                        callYields("agent.RepairProgress#streams", "agent.Repair#checks", NONE),
-                        callYields("agent.RepairProgress#streams", "agent.Repair#failures", NONE)),
+                        skipCall("agent.RepairProgress#streams", "agent.RepairProgress#reset")),
                 repair(
                         "fit-not-checked",
                         "a data directory on an old timeline is assumed to be able to stream",
