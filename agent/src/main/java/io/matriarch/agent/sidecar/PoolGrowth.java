@@ -29,16 +29,29 @@ final class PoolGrowth {
      */
     static void stopUntil(PoolerConsole console, Waiting waiting, Reload reload) throws IOException {
         var restore = console.restorerOf(CHANGED_SETTINGS);
+        var before = settings(console);
         try {
             // Not max_db_connections, for which one pool closes the idle connections of another.
             console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
+            var lowered = settings(console);
             waiting.until(waiting.deadline(TIMEOUT), POLL_INTERVAL, () -> noLoginIsUnderWay(console));
             reload.run();
+            // 1.18 reports success also when it cannot read the file.
+            if (!lowered.equals(before) && lowered.equals(settings(console))) {
+                throw new IOException("PgBouncer has not loaded its configuration file; see its log");
+            }
         } catch (IOException | RuntimeException failure) {
             try (restore) {
                 throw failure;
             }
         }
+    }
+
+    private static List<String> settings(PoolerConsole console) throws IOException {
+        return console.ask("SHOW CONFIG").stream()
+                .filter(row -> CHANGED_SETTINGS.contains(row.getOrDefault("key", "")))
+                .map(row -> row.getOrDefault("value", ""))
+                .toList();
     }
 
     private static boolean noLoginIsUnderWay(PoolerConsole console) {

@@ -211,6 +211,19 @@ final class PoolerLoginsIT {
     }
 
     @Test
+    void aReloadThatCannotReadTheFileIsAFailure() throws IOException {
+        var settings = show("CONFIG");
+        var file = directory.resolve(Pgbouncer.OF_LEADER).resolve(Pgbouncer.CONFIGURATION);
+        var aside = Files.move(file, file.resolveSibling("aside"));
+
+        assertThatThrownBy(() -> PoolGrowth.stopUntil(console, WAITING, () -> console.tell(List.of("RELOAD"))))
+                .hasMessageContaining("has not loaded");
+
+        assertThat(show("CONFIG")).isEqualTo(settings);
+        Files.move(aside, file);
+    }
+
+    @Test
     void aRepeatedReloadDoesNotKeepTheSettingsThatAKilledAgentLeft() throws IOException {
         var settings = show("CONFIG");
         console.tell(List.of("SET default_pool_size = 1", "SET reserve_pool_timeout = 0"));
