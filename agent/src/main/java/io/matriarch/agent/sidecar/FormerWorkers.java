@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 final class FormerWorkers {
 
-    private static final Pattern FORMER = Pattern.compile("(?m)^(\\d+) +worker +[1-9]");
+    private static final Pattern FORMER = Pattern.compile("(?m)^(\\d+) +worker ");
     private static final Pattern DOWN = Pattern.compile("set server (\\S+)/(\\S+) health down");
     /** A row of {@code show stat}. A refused check does not count: then only the agent may be away. */
     private static final Pattern UNREACHABLE =
@@ -61,7 +61,13 @@ final class FormerWorkers {
     }
 
     private List<String> workers() throws IOException {
-        return FORMER.matcher(SidecarProcess.ask(master, "show proc"))
+        return listedIn(SidecarProcess.ask(master, "show proc"));
+    }
+
+    /** By the heading, because the columns differ between versions. */
+    static List<String> listedIn(String processes) {
+        var heading = processes.indexOf("# old workers");
+        return FORMER.matcher(heading < 0 ? "" : processes.substring(heading))
                 .results()
                 .map(worker -> worker.group(1))
                 .toList();
