@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -40,6 +43,7 @@ import org.slf4j.LoggerFactory;
 final class AgentLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
+    private static final int ROUTINE_THREADS = 2;
     private static final long EXIT_CAUSE_MILLIS = 100;
     private static final Duration LOOK_PATIENCE = Duration.ofSeconds(1);
     /** Somebody waits for the answer. */
@@ -79,6 +83,10 @@ final class AgentLoop {
     private final ArchiveJobs jobs = new ArchiveJobs();
     private final Outlets outlets;
     private final ServerWorker worker;
+
+    /** For what is done every second. A virtual thread that waits for a socket wakes three others on the way. */
+    private final ExecutorService routine = routineThreads();
+
     private AgentState state;
     private volatile boolean ended;
 
@@ -94,12 +102,34 @@ final class AgentLoop {
         outlets.server().onExit(this::exited);
     }
 
+    /** Started ahead, so that a host at its limit of processes still renews the lease. No task waits for another. */
+    private static ExecutorService routineThreads() {
+        var pool = new ThreadPoolExecutor(
+                ROUTINE_THREADS,
+                ROUTINE_THREADS,
+                0,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                Thread.ofPlatform().name("routine-", 0).daemon().factory(),
+                (task, _) -> beside("routine", task));
+        pool.prestartAllCoreThreads();
+        return pool;
+    }
+
     static BlockingQueue<Input> queue() {
         return new LinkedBlockingQueue<>();
     }
 
     /** Runs until the agent is to end. */
     End run() throws InterruptedException {
+        try {
+            return loop();
+        } finally {
+            routine.shutdown();
+        }
+    }
+
+    private End loop() throws InterruptedException {
         var wakeAt = ticker.nanos();
         while (!ended) {
             var next = inputs.poll(Math.max(0, wakeAt - ticker.nanos()), TimeUnit.NANOSECONDS);
@@ -149,9 +179,9 @@ final class AgentLoop {
                 logBegin(work);
                 beside("work", () -> inputs.add(new Input.Ended(id, serve(id, work))));
             }
-            case Action.Observe(var id) -> beside("look", () -> inputs.add(new Input.Observed(id, observe())));
+            case Action.Observe(var id) -> routine.execute(() -> inputs.add(new Input.Observed(id, observe())));
             case Action.Sing(var id, var count) ->
-                beside("canary", () -> {
+                routine.execute(() -> {
                     var sent = ticker.nanos();
                     inputs.add(new Input.Sung(id, sent, sing(count)));
                 });
@@ -182,7 +212,7 @@ final class AgentLoop {
                     LOG.debug("etcd: {}", call);
                 }
                 var timings = state.config().lease();
-                beside("etcd", () -> call(id, call, timings));
+                routine.execute(() -> call(id, call, timings));
             }
             case Action.Save(var id, var pledge) ->
                 beside("save", () -> inputs.add(new Input.Saved(id, saved(pledge))));

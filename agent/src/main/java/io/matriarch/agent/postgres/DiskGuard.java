@@ -39,6 +39,9 @@ final class DiskGuard implements AutoCloseable {
 
     private static final long LEAST_PAUSE_MILLIS = 100;
     private static final long MOST_PAUSE_MILLIS = 1_000;
+    /** Between rounds while no disk is at risk and their free space stays the same. */
+    private static final Duration IDLE = Duration.ofSeconds(10);
+
     private static final Duration QUERY = Duration.ofMillis(500);
     private static final Duration CHECKPOINT = Duration.ofMinutes(10);
     private static final Duration BETWEEN_CHECKPOINTS = Duration.ofSeconds(1);
@@ -59,6 +62,9 @@ final class DiskGuard implements AutoCloseable {
             Thread.ofPlatform().name("disk guard").daemon().unstarted(this::run);
     private final Map<Object, DiskMeter> meters = new HashMap<>();
     private final Set<Path> reserves = new HashSet<>();
+
+    /** As the last round found them, if it had nothing to do. */
+    private List<DiskVolume> idleVolumes = List.of();
 
     private DiskState state = DiskState.NONE;
     private DiskState saved = DiskState.NONE;
@@ -124,8 +130,13 @@ final class DiskGuard implements AutoCloseable {
     private void run() {
         // Until the agent has looked for it, a server that runs would count as stopped.
         waiting.until(waiting.deadline(STOP), Duration.ofMillis(LEAST_PAUSE_MILLIS), () -> role() != Role.STOPPED);
+        var due = waiting.deadline(Duration.ZERO);
         while (!thread.isInterrupted()) {
-            attempt(this::round);
+            if (due.hasPassed() || idleVolumes.isEmpty() || idleVolumes.stream().anyMatch(DiskVolume::hasChanged)) {
+                due = waiting.deadline(IDLE);
+                idleVolumes = List.of();
+                attempt(this::round);
+            }
             var spareBytes = report.stream()
                     .flatMap(last -> last.volumes().stream())
                     .mapToLong(volume -> volume.almostFull()
@@ -148,10 +159,16 @@ final class DiskGuard implements AutoCloseable {
             return;
         }
         var input = observe(volumes);
+        var isIdle = input.volumes().stream().noneMatch(DiskPolicy.Volume::isAtRisk);
         if (handsOff.getAsBoolean()) {
             barrier.lift();
         } else {
-            carryOut(DiskPolicy.decide(state, input, clock.instant()), volumes);
+            var plan = DiskPolicy.decide(state, input, clock.instant());
+            isIdle &= plan.actions().isEmpty() && state.episodes().isEmpty();
+            carryOut(plan, volumes);
+        }
+        if (isIdle && state.episodes().isEmpty() && state.equals(saved) && !mustReload) {
+            idleVolumes = volumes;
         }
         report = Optional.of(DiskPolicy.report(state, input));
         if (state.episodes().isEmpty() || input.role() == Role.STOPPED) {

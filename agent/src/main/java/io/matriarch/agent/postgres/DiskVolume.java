@@ -66,6 +66,12 @@ record DiskVolume(Home home, Object device, Disk disk, Map<String, Path> directo
         return new DiskLimits(disk.totalBytes());
     }
 
+    /** Whether it is gone, or its free space differs from {@link #disk} by a thousandth or more. */
+    boolean hasChanged() {
+        var free = directories.values().iterator().next().toFile().getUsableSpace();
+        return Math.abs(free - disk.freeBytes()) >= disk.freeBytes() / 1_000;
+    }
+
     boolean holdsWal() {
         return directories.containsKey(DiskReport.Volume.WAL);
     }

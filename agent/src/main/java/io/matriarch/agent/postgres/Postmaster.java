@@ -154,12 +154,7 @@ final class Postmaster {
             child = null;
             main = other;
             LOG.info("adopted the running PostgreSQL, process {}", other.pid());
-            // It is no child of ours: nobody tells when it ends.
-            Thread.startVirtualThread(() -> {
-                waiting.until(
-                        waiting.deadline(Duration.ofDays(36_500)), BETWEEN_LOOKS, () -> !Processes.isAlive(other));
-                ended(other.pid());
-            });
+            ProcessExit.watch(other, waiting, BETWEEN_LOOKS, () -> ended(other.pid()));
         });
         return found.isPresent();
     }

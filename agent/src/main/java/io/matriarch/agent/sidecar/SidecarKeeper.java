@@ -32,6 +32,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final Map<String, SidecarWorker> workers = new TreeMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Troubles troubles;
+    private final RecentSockets sockets;
     private final Optional<PoolerVersion> pooler;
     private final Optional<HaproxyVersion> haproxy;
     private Optional<Situation> situation = Optional.empty();
@@ -46,6 +47,7 @@ public final class SidecarKeeper implements AutoCloseable {
         this.account = account;
         this.waiting = waiting;
         this.troubles = troubles;
+        this.sockets = new RecentSockets(waiting.ticker());
         var commands = new Commands(account, Path.of("/"));
         this.pooler = PoolerVersion.installed(commands);
         this.haproxy = HaproxyVersion.installed(commands);
@@ -136,7 +138,7 @@ public final class SidecarKeeper implements AutoCloseable {
             var worker = new SidecarWorker(
                     name,
                     new SidecarProcess(name, directory, account, waiting),
-                    new SidecarPorts(name, directory),
+                    new SidecarPorts(name, directory, sockets),
                     waiting.ticker(),
                     troubles);
             threads.add(Thread.ofVirtual().name(name).start(worker));

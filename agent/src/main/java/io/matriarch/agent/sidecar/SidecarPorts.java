@@ -29,11 +29,13 @@ final class SidecarPorts {
 
     private final Path instance;
     private final Path home;
+    private final RecentSockets recent;
 
     /** The sockets at the last check that found no other process. While they stay the same, no process has to be examined. */
     private List<ListeningSocket> verified = List.of();
 
-    SidecarPorts(String name, Path instance) {
+    SidecarPorts(String name, Path instance, RecentSockets recent) {
+        this.recent = recent;
         this.instance = instance;
         this.home = instance.resolve(name);
     }
@@ -82,7 +84,7 @@ final class SidecarPorts {
     /** The port that the running process shares with another. */
     Optional<String> shared(Sidecar running) {
         var endpoints = running.endpoints();
-        var sockets = listeners(endpoints);
+        var sockets = listeners(endpoints, recent::all);
         // Without sight of its own sockets, all would look foreign.
         if (sockets.equals(verified) || inodesIn(home).isEmpty()) {
             return Optional.empty();
@@ -140,11 +142,19 @@ final class SidecarPorts {
         }
     }
 
-    /** At any address of these ports. A host whose table cannot be read still gets its sidecars. */
+    private interface Table {
+        List<ListeningSocket> read() throws IOException;
+    }
+
     private static List<ListeningSocket> listeners(List<InetSocketAddress> endpoints) {
+        return listeners(endpoints, ListeningSocket::all);
+    }
+
+    /** At any address of these ports. A host whose table cannot be read still gets its sidecars. */
+    private static List<ListeningSocket> listeners(List<InetSocketAddress> endpoints, Table table) {
         var ports = endpoints.stream().map(InetSocketAddress::getPort).toList();
         try {
-            return ListeningSocket.all().stream()
+            return table.read().stream()
                     .filter(socket -> ports.contains(socket.endpoint().getPort()))
                     .toList();
         } catch (IOException unreadable) {

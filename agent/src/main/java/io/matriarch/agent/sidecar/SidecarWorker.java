@@ -78,8 +78,13 @@ final class SidecarWorker implements Runnable {
         }
     }
 
+    /** The same for all sidecars, so that they share one reading of {@link RecentSockets}. */
+    private static long portRound(long nanos) {
+        return Math.floorDiv(nanos, BETWEEN_PORT_CHECKS.toNanos());
+    }
+
     private void reportSharedPort() {
-        if (wishes.isEmpty() && ticker.nanos() - portsCheckedNanos >= BETWEEN_PORT_CHECKS.toNanos()) {
+        if (wishes.isEmpty() && portRound(ticker.nanos()) != portRound(portsCheckedNanos)) {
             troubles.tell("the port of " + name, upkeep.taken().flatMap(ports::shared));
             portsCheckedNanos = ticker.nanos();
         }
