@@ -177,13 +177,13 @@ public final class Orchestrator implements AutoCloseable {
         http.export(webhooks);
         address = http.address();
         becomeReady(clusters, blocking);
-        keep(signposts(settings, clusters, system));
+        keep(signposts(settings, clusters, eventLog, system));
         keep(Forgetting.begin(clusters, eventLog, secrets, Pause.real()));
         keep(WarmUp.begin(Pause.real()));
     }
 
     private SignpostKeeper signposts(
-            OrchestratorSettings settings, ShardedClusters clusters, ActorSystem<Void> system) {
+            OrchestratorSettings settings, ShardedClusters clusters, JdbcEventLog eventLog, ActorSystem<Void> system) {
         return SignpostKeeper.start(
                 clusters,
                 settings.targets().resolve("pgsql"),
@@ -194,6 +194,7 @@ public final class Orchestrator implements AutoCloseable {
                         settings.remoteHost(),
                         () -> hosts(Cluster.get(system)),
                         settings.http().tls()),
+                eventLog::end,
                 Pause.real());
     }
 

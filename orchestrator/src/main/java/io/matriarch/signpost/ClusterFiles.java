@@ -26,7 +26,7 @@ final class ClusterFiles {
     private final String suffix;
     private final Function<ClusterState, String> content;
 
-    /** Both are kept from one call to the next, which comes every second and mostly finds nothing new. */
+    /** Both are kept from one call to the next, which mostly finds nothing new. */
     private Map<ClusterName, Rendered> rendered = Map.of();
 
     private Map<Path, Found> found = new HashMap<>();

@@ -12,12 +12,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,7 @@ public final class SignpostKeeper implements AutoCloseable {
     private final List<ClusterFiles> signposts;
     private final Path otherNames;
     private final OrchestratorTargets orchestrators;
+    private final LongSupplier journalEnd;
     private final Pause pause;
     private final Thread thread;
     private Optional<String> trouble = Optional.empty();
@@ -52,7 +56,9 @@ public final class SignpostKeeper implements AutoCloseable {
             List<ClusterFiles> signposts,
             Path otherNames,
             OrchestratorTargets orchestrators,
+            LongSupplier journalEnd,
             Pause pause) {
+        this.journalEnd = journalEnd;
         this.clusters = clusters;
         this.signposts = signposts;
         this.otherNames = otherNames;
@@ -70,17 +76,33 @@ public final class SignpostKeeper implements AutoCloseable {
      */
     public static SignpostKeeper start(
             ClusterGateway clusters, Path targets, Path hosts, OrchestratorTargets orchestrators, Pause pause) {
+        return start(clusters, targets, hosts, orchestrators, new AtomicLong()::incrementAndGet, pause);
+    }
+
+    /** The same, with little work while {@code journalEnd} stays as it is. */
+    public static SignpostKeeper start(
+            ClusterGateway clusters,
+            Path targets,
+            Path hosts,
+            OrchestratorTargets orchestrators,
+            LongSupplier journalEnd,
+            Pause pause) {
         var signposts = List.of(
                 new ClusterFiles(targets, ".yml", ScrapeTargets::of), new ClusterFiles(hosts, "", HostNames::of));
-        var keeper = new SignpostKeeper(clusters, signposts, hosts.resolve(OTHER_NAMES), orchestrators, pause);
+        var keeper =
+                new SignpostKeeper(clusters, signposts, hosts.resolve(OTHER_NAMES), orchestrators, journalEnd, pause);
         keeper.thread.start();
         return keeper;
     }
 
     private void run() {
         try {
+            var schedule = new LookSchedule();
+            var complete = false;
             while (true) {
-                look();
+                if (schedule.isDue(readJournalEnd(), complete)) {
+                    complete = look();
+                }
                 pause.pause(BETWEEN_LOOKS);
             }
         } catch (InterruptedException closed) {
@@ -88,7 +110,17 @@ public final class SignpostKeeper implements AutoCloseable {
         }
     }
 
-    private void look() throws InterruptedException {
+    private OptionalLong readJournalEnd() {
+        try {
+            return OptionalLong.of(journalEnd.getAsLong());
+        } catch (RuntimeException unread) {
+            LOG.debug("cannot read the end of the journal", unread);
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Returns whether every file is up to date. */
+    private boolean look() throws InterruptedException {
         try {
             var asked = clusters.each().toCompletableFuture().get();
             var answered = new ArrayList<ClusterView>();
@@ -114,8 +146,10 @@ public final class SignpostKeeper implements AutoCloseable {
                     .findFirst()
                     .or(() ->
                             Optional.of(silent).filter(some -> !some.isEmpty()).map(SignpostKeeper::noResponse)));
+            return trouble.isEmpty() && unchanged.isEmpty();
         } catch (ExecutionException unread) {
             note(Optional.of("cannot read the list of clusters from the journal"));
+            return false;
         }
     }
 

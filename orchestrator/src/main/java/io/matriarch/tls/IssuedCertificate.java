@@ -25,6 +25,6 @@ public record IssuedCertificate(String certificatePem, Secret keyPem, Instant no
     /** Whether it is time to renew it: the second half of its validity is the reserve for an outage of the issuer. */
     public boolean isDue(Instant now) {
         return !now.isBefore(
-                notBefore.plus(Duration.between(notBefore, notAfter).dividedBy(2)));
+                notBefore.plusMillis(Duration.between(notBefore, notAfter).toMillis() / 2));
     }
 }

@@ -28,6 +28,8 @@ public final class JdbcEventLog implements EventLog {
     private static final String CLUSTERS =
             "SELECT DISTINCT \"persistence_id\" FROM \"event_journal\" WHERE \"persistence_id\" LIKE ?";
 
+    private static final String END = "SELECT max(\"ordering\") FROM \"event_journal\"";
+
     /** Orders by the whole primary key: otherwise H2 reads and sorts all later events for each page. */
     static final String EVENTS =
             "SELECT \"sequence_number\", \"event_ser_id\", \"event_ser_manifest\", \"event_payload\""
@@ -59,6 +61,16 @@ public final class JdbcEventLog implements EventLog {
                     }
                 }
                 return clusters;
+            }
+        });
+    }
+
+    /** A number that changes when events are written. One that is committed after a later one may leave it as it is. */
+    public long end() {
+        return transactions.run("read the end of the journal", connection -> {
+            try (var statement = connection.prepareStatement(END);
+                    var row = statement.executeQuery()) {
+                return row.next() ? row.getLong(1) : 0;
             }
         });
     }
