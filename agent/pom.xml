@@ -151,6 +151,10 @@
                   <arg value="${project.basedir}/../scripts/host-runtime"/>
                   <arg value="${project.build.directory}/shipped"/>
                 </exec>
+                <exec executable="bash" failonerror="true">
+                  <arg value="${project.basedir}/../scripts/agent-cache"/>
+                  <arg value="${project.build.directory}/shipped"/>
+                </exec>
               </target>
             </configuration>
           </execution>

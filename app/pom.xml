@@ -83,6 +83,10 @@
                   <file>${shipped}/runtime.tar.gz</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/matriarch/server/shipped/cache.tar.gz</resource>
+                  <file>${shipped}/cache.tar.gz</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>io/matriarch/server/shipped/architecture</resource>
                   <file>${shipped}/architecture</file>
                 </transformer>

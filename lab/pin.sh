@@ -31,7 +31,10 @@ fi
 mkdir -p "$copy/app/target" "$copy/app/src/main" "$copy/console"
 ln -s app "$copy/simulator" # where older launchers look
 cp -r "$home/lab" "$home/bench" "$home/scripts" "$launcher" "$copy"
-cp "$jar" "$copy/app/target/matriarch.jar"
+cp -p "$jar" "$copy/app/target/matriarch.jar"
+for cache in "$product"/app/target/matriarch{,-server}.aot; do
+    if [ -f "$cache" ]; then cp -p "$cache" "$copy/app/target"; fi
+done
 # The launcher rebuilds when one of these is newer than the jar.
 touch --date=@0 "$copy/pom.xml" "$copy/app/pom.xml" "$copy/app/src/main" "$copy"/console/{package.json,build.js}
 chmod -R a+rX "$copy"

@@ -21,9 +21,9 @@ require_servers_of() { # ARGUMENT...
     esac
 }
 
-# Adds to the caller's options. The JVM ignores a cache of another JDK or jar, which needs no warning, but refuses to start with both a cache and CDS options.
-use_cache() { # FILE
-    [[ -r $1 && ! "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -Xshare:|SharedArchive|SharedClassList|LoadedClassList|ArchiveClassesAtExit ]] || return 0
+# Adds to the caller's options. The JVM ignores a cache of another JDK, which needs no warning, but refuses to start with both a cache and CDS options.
+use_cache() { # FILE JAR
+    [[ -r $1 && ! $2 -nt $1 && ! "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -Xshare:|SharedArchive|SharedClassList|LoadedClassList|ArchiveClassesAtExit ]] || return 0
     options+=(-XX:AOTCache="$1" -Xlog:aot=off -Xlog:cds=off)
 }
 
@@ -32,10 +32,7 @@ launch() { # JAVA JAR AOT_CACHE ARGUMENT...
     local java=$1 jar=$2 cache=$3 options=("${COMMON_OPTIONS[@]}") huge=/sys/kernel/mm/transparent_hugepage/enabled
     shift 3
     case "${1:-}" in
-        server)
-            # Only the packages have this one.
-            use_cache "${cache%.aot}-server.aot"
-            ;;
+        server) use_cache "${cache%.aot}-server.aot" "$jar" ;;
         demo | agent) ;;
         simulate)
             # Its threads share nothing and each has a small working set, so a concurrent collector only costs time.
@@ -48,7 +45,7 @@ launch() { # JAVA JAR AOT_CACHE ARGUMENT...
             ;;
         *)
             options+=("${CLIENT_OPTIONS[@]}")
-            use_cache "$cache"
+            use_cache "$cache" "$jar"
             ;;
     esac
     require_servers_of "$@"

@@ -23,8 +23,8 @@ import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Carriers;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.runtime.internal.ClassPath;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -256,12 +256,8 @@ public final class AgentMain {
 
     /** The beginning of the hash of the jar that runs, as those who install it reckon it; a word when it is no jar. */
     private static String build() throws IOException {
-        var source = AgentMain.class.getProtectionDomain().getCodeSource();
-        if (source == null) {
-            return "unknown";
-        }
         try {
-            var jar = Path.of(source.getLocation().toURI());
+            var jar = ClassPath.entryOf(AgentMain.class);
             if (!Files.isRegularFile(jar)) {
                 return "classes";
             }
@@ -273,7 +269,7 @@ public final class AgentMain {
             }
             var digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
             return HexFormat.of().formatHex(digest).substring(0, BUILD_DIGITS);
-        } catch (URISyntaxException | NoSuchAlgorithmException impossible) {
+        } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }
     }

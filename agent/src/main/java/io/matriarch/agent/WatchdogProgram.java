@@ -2,9 +2,9 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.runtime.Ticker;
+import io.matriarch.runtime.internal.ClassPath;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -106,20 +106,8 @@ final class WatchdogProgram {
     /** The jar that this agent runs from, or the two modules that the process needs. */
     private static String classes() {
         return Stream.of(DeadmanMain.class, Ticker.class)
-                .map(WatchdogProgram::location)
+                .map(type -> ClassPath.entryOf(type).toString())
                 .distinct()
                 .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    private static String location(Class<?> type) {
-        try {
-            return Path.of(type.getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .toString();
-        } catch (URISyntaxException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 }

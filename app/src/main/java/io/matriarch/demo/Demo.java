@@ -135,11 +135,12 @@ final class Demo {
         return api;
     }
 
-    /** This JVM's home; empty if the hosts' user cannot run it or node.java-home rejects its path. Agents then get the shipped runtime. */
+    /** Empty for the shipped runtime. A build without one uses this JVM's home, if the hosts' user can run it and node.java-home accepts its path. */
     private String javaForAgents() {
         var home = OrchestratorProcess.javaHome();
+        var isShipped = Demo.class.getResource("/io/matriarch/server/shipped/runtime.tar.gz") != null;
         var isValidSetting = home.toString().matches("[A-Za-z0-9._/-]+");
-        return isValidSetting && account.canRun(home.resolve("bin/java")) ? home.toString() : "";
+        return !isShipped && isValidSetting && account.canRun(home.resolve("bin/java")) ? home.toString() : "";
     }
 
     private void applyInventory(Api api) throws InterruptedException {

@@ -52,7 +52,8 @@ record ShippedAgent(Path jar, Optional<JavaRuntime> runtime) {
         }
         try (var in = open("architecture").orElseThrow()) {
             var architecture = new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-            return new ShippedAgent(jar, Optional.of(new JavaRuntime(archive.get(), architecture)));
+            return new ShippedAgent(
+                    jar, Optional.of(new JavaRuntime(archive.get(), architecture, copy("cache.tar.gz", directory))));
         }
     }
 
@@ -77,9 +78,11 @@ record ShippedAgent(Path jar, Optional<JavaRuntime> runtime) {
     /** Call it once the server has started: until then another one may be using the directory. */
     void removeOtherBuilds() {
         var directory = Objects.requireNonNull(jar.getParent());
-        try (var files = Files.newDirectoryStream(directory, "*-{agent.jar,runtime.tar.gz}")) {
+        try (var files = Files.newDirectoryStream(directory, "*-{agent.jar,runtime.tar.gz,cache.tar.gz}")) {
             for (var file : files) {
-                if (!file.equals(jar) && !runtime.map(JavaRuntime::archive).equals(Optional.of(file))) {
+                if (!file.equals(jar)
+                        && !runtime.map(JavaRuntime::archive).equals(Optional.of(file))
+                        && !runtime.flatMap(JavaRuntime::cache).equals(Optional.of(file))) {
                     Files.deleteIfExists(file);
                 }
             }

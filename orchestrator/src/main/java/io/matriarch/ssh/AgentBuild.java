@@ -3,24 +3,30 @@ package io.matriarch.ssh;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The files that hosts receive, each named by its hash. */
-record AgentBuild(AgentJar jar, Optional<RuntimeArchive> runtime) {
+/**
+ * The files that hosts receive, each named by its hash.
+ *
+ * @param cache differs from build to build, so it is no reason to replace an agent
+ */
+record AgentBuild(AgentJar jar, Optional<Archive> runtime, Optional<Archive> cache) {
 
-    /** @param sha256 of the archive */
-    record RuntimeArchive(Path archive, long bytes, String sha256, String architecture) {
+    /** @param name of its directory on hosts */
+    record Archive(String name, Path file, long bytes, String sha256) {
 
-        /** The name of its directory on hosts. */
-        String name() {
-            return "runtime-" + sha256.substring(0, 16);
+        static Archive of(String kind, Path file) {
+            var hashed = AgentJar.of(file);
+            return new Archive(kind + "-" + hashed.build(), file, hashed.bytes(), hashed.sha256());
         }
     }
 
     /** @throws java.io.UncheckedIOException when a file cannot be read */
     static AgentBuild of(AgentInstallation installation) {
-        var runtime = installation.runtime().map(shipped -> {
-            var hashed = AgentJar.of(shipped.archive());
-            return new RuntimeArchive(shipped.archive(), hashed.bytes(), hashed.sha256(), shipped.architecture());
-        });
-        return new AgentBuild(AgentJar.of(installation.jar()), runtime);
+        return new AgentBuild(
+                AgentJar.of(installation.jar()),
+                installation.runtime().map(shipped -> Archive.of("runtime", shipped.archive())),
+                installation
+                        .runtime()
+                        .flatMap(AgentInstallation.JavaRuntime::cache)
+                        .map(file -> Archive.of("cache", file)));
     }
 }

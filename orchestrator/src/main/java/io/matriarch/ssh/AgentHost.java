@@ -101,7 +101,23 @@ final class AgentHost {
         var installer = new AgentInstaller(session, settings, home, progress);
         var java = chooseJava(survey, installer);
         installer.installJar(jar);
+        cacheFor(java).ifPresent(installer::installCache);
         return new Survey(Optional.of(java), survey.architecture(), survey.machine(), survey.agent(), survey.socket());
+    }
+
+    /** {@code launch.sh} leaves out a cache that is missing or damaged. */
+    private String classData(String java) {
+        return cacheFor(java)
+                .map(cache -> "-XX:AOTCache=%s/agent/%s/agent.aot".formatted(home, cache.name()))
+                .orElse("-Xshare:auto");
+    }
+
+    private Optional<AgentBuild.Archive> cacheFor(String java) {
+        return build.cache().filter(_ -> java.equals(runtimeHome()));
+    }
+
+    private String runtimeHome() {
+        return home + "/agent/" + runtimeName();
     }
 
     private String chooseJava(Survey survey, AgentInstaller installer) throws SshFailure {
@@ -109,12 +125,13 @@ final class AgentHost {
         var obstacle = "this build of Matriarch has no runtime to ship";
         if (runtime.isPresent()) {
             var shipped = runtime.get();
-            var failure = shipped.architecture().equals(survey.architecture())
+            var architecture = installation.runtime().orElseThrow().architecture();
+            var failure = architecture.equals(survey.architecture())
                     ? installer.installRuntime(shipped).map(why -> "the shipped runtime does not run: " + why)
                     : Optional.of("the host is %s and the shipped runtime is for %s"
-                            .formatted(survey.architecture(), shipped.architecture()));
+                            .formatted(survey.architecture(), architecture));
             if (failure.isEmpty()) {
-                return home + "/agent/" + shipped.name();
+                return runtimeHome();
             }
             obstacle = failure.get();
         }
@@ -205,7 +222,7 @@ final class AgentHost {
                 "-Xss512k",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
+                classData(java),
                 "-XX:+UseCompactObjectHeaders",
                 // An archive that is not relocated stays a clean mapping: only the pages in use are resident.
                 "-XX:+UnlockDiagnosticVMOptions",
@@ -241,7 +258,7 @@ final class AgentHost {
     }
 
     private String runtimeName() {
-        return build.runtime().map(AgentBuild.RuntimeArchive::name).orElse("none");
+        return build.runtime().map(AgentBuild.Archive::name).orElse("none");
     }
 
     private String socketIn(Answer answer) {

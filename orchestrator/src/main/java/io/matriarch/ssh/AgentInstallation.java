@@ -30,8 +30,14 @@ public record AgentInstallation(
      *
      * @param archive a .tar.gz with {@code bin/java} and {@code SHA256SUMS}
      * @param architecture as {@code uname -m} names it
+     * @param cache a .tar.gz with {@code SHA256SUMS} and {@code agent.aot}, the AOT cache for this runtime and the agent's jar
      */
-    public record JavaRuntime(Path archive, String architecture) {}
+    public record JavaRuntime(Path archive, String architecture, Optional<Path> cache) {
+
+        public JavaRuntime(Path archive, String architecture) {
+            this(archive, architecture, Optional.empty());
+        }
+    }
 
     /** Without a shipped runtime. */
     public AgentInstallation(

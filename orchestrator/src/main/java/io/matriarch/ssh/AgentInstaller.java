@@ -32,17 +32,31 @@ record AgentInstaller(SshSession session, SshSettings settings, String home, Con
     }
 
     /** Returns why the runtime cannot run on this host, if it cannot. */
-    Optional<String> installRuntime(AgentBuild.RuntimeArchive runtime) throws SshFailure {
-        var arguments = List.of(home, runtime.name(), runtime.sha256());
-        var answer = run(RemoteScript.RUNTIME, arguments);
-        if (is("absent", answer.value("runtime"))) {
-            upload("the Java runtime", runtime.archive(), runtime.bytes(), runtime.name() + ".part");
-            answer = run(RemoteScript.RUNTIME, arguments);
-        }
-        if (is("absent", answer.value("runtime"))) {
-            throw new SshFailure(Reach.AGENT_UNREACHABLE, "the uploaded Java runtime has a wrong checksum");
-        }
+    Optional<String> installRuntime(AgentBuild.Archive runtime) throws SshFailure {
+        var answer = install("Java runtime", RemoteScript.RUNTIME, runtime);
         return is("present", answer.value("runtime")) ? Optional.empty() : Optional.of(answer.complaint());
+    }
+
+    /** The agent only starts more slowly without it. */
+    void installCache(AgentBuild.Archive cache) {
+        try {
+            install("AOT cache", RemoteScript.CACHE, cache);
+        } catch (SshFailure failed) {
+            progress.accept("going on without the AOT cache: " + failed.why());
+        }
+    }
+
+    private Answer install(String what, RemoteScript script, AgentBuild.Archive archive) throws SshFailure {
+        var arguments = List.of(home, archive.name(), archive.sha256());
+        var answer = run(script, arguments);
+        if (is("absent", answer.value("runtime"))) {
+            upload("the " + what, archive.file(), archive.bytes(), archive.name() + ".part");
+            answer = run(script, arguments);
+        }
+        if (is("absent", answer.value("runtime"))) {
+            throw new SshFailure(Reach.AGENT_UNREACHABLE, "the uploaded " + what + " has a wrong checksum");
+        }
+        return answer;
     }
 
     private void upload(String what, Path file, long bytes, String name) throws SshFailure {

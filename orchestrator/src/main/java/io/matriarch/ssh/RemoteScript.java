@@ -12,6 +12,7 @@ enum RemoteScript {
     READ_CONFIG("read-config.sh"),
     JAR("jar.sh"),
     RUNTIME("runtime.sh"),
+    CACHE("cache.sh", "runtime.sh"),
     START("launch.sh", "start.sh"),
     SERVICE("launch.sh", "service.sh"),
     HANDOVER("handover.sh"),

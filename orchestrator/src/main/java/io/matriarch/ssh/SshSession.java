@@ -238,7 +238,8 @@ final class SshSession implements AutoCloseable {
     void upload(Path local, String remote, LongConsumer sent) throws SshFailure {
         var what = "uploading to " + remote + " on " + route.endpoint();
         try (var session = client.startSession();
-                var running = session.exec(command(List.of("sh", "-c", "umask 077; cat >\"$0\"", remote)));
+                var running = session.exec(
+                        command(List.of("sh", "-c", "umask 077; cat >\"$0\" || { rm -f \"$0\"; exit 1; }", remote)));
                 var in = Files.newInputStream(local)) {
             try (var out = running.getOutputStream()) {
                 var chunk = new byte[UPLOAD_CHUNK_BYTES];

@@ -11,6 +11,13 @@ whole() {
     [ "$(sha256sum <"$1")" = "$sha256  -" ]
 }
 
+# The AOT cache was recorded from a jar with this time.
+present() {
+    touch -c -d @1767225600 "$jar" 2>/dev/null
+    echo "jar present"
+    exit 0
+}
+
 if [ -f "$uploaded" ]; then
     if whole "$uploaded"; then
         sync "$uploaded"
@@ -21,17 +28,11 @@ if [ -f "$uploaded" ]; then
         exit 1
     fi
 fi
-if whole "$jar"; then
-    echo "jar present"
-    exit 0
-fi
+if whole "$jar"; then present; fi
 for other in "${home%/*}"/*/agent/"$1"; do
     if [ "$other" != "$jar" ] && whole "$other"; then
         rm -f "$jar"
-        if ln "$other" "$jar" 2>/dev/null || cp "$other" "$jar"; then
-            echo "jar present"
-            exit 0
-        fi
+        if ln "$other" "$jar" 2>/dev/null || cp "$other" "$jar"; then present; fi
     fi
 done
 echo "jar absent"

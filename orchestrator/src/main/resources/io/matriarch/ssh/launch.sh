@@ -3,10 +3,21 @@
 
 unit=matriarch-agent@${home##*/}.service
 
+# The JVM does not check its AOT cache, and refuses to start with both a cache and CDS options.
+is_usable_cache() {
+    case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in *-Xshare:* | *Archive* | *ClassList*) return 1 ;; esac
+    (cd "${1%/*}" && sha256sum --status --check SHA256SUMS) 2>/dev/null
+}
+
 # Starts the command in a session of its own and sets $pid. Arguments: the agent that it replaces or nothing, then the command.
 launch() {
     predecessor=$1
     shift
+    for word in "$@"; do
+        shift
+        case $word in -XX:AOTCache=*) is_usable_cache "${word#*=}" || word=-Xshare:auto ;; esac
+        set -- "$@" "$word"
+    done
     if [ "$(stat -c %s "$agent/agent.log" 2>/dev/null || echo 0)" -gt 10000000 ]; then
         mv -f "$agent/agent.log" "$agent/agent.log.1"
     fi

@@ -1,4 +1,4 @@
-# Installs the shipped Java runtime. Arguments: its name, the SHA-256 of its archive, which is uploaded as NAME.part.
+# Installs the shipped Java runtime or its AOT cache. Arguments: its name, the SHA-256 of its archive, which is uploaded as NAME.part.
 # Answers "runtime present", "runtime absent" (upload it), or "runtime unusable" with the reason on stderr.
 # shellcheck shell=sh disable=SC2154 # variables of common.sh
 runtime=$agent/$1
@@ -13,6 +13,12 @@ put_in_place() {
     mv "$runtime.new" "$runtime"
 }
 
+# On a full disk, PostgreSQL needs the space.
+give_up() {
+    rm -rf "$runtime.part" "$runtime.new"
+    exit 1
+}
+
 unusable() {
     echo "$1" >&2
     echo "runtime unusable"
@@ -22,7 +28,7 @@ unusable() {
 if [ -f "$runtime.part" ]; then
     rm -rf "$runtime.new"
     if [ "$(sha256sum <"$runtime.part")" = "$sha256  -" ]; then
-        { mkdir "$runtime.new" && tar -xzf "$runtime.part" -C "$runtime.new" && put_in_place; } || exit 1
+        { mkdir "$runtime.new" && tar -xzf "$runtime.part" -C "$runtime.new" && put_in_place; } || give_up
     fi
     rm -f "$runtime.part"
 fi
@@ -32,7 +38,7 @@ if ! whole "$runtime"; then
         [ "$other" != "$runtime" ] || continue
         whole "$other" || continue
         rm -rf "$runtime.new"
-        cp -al "$other" "$runtime.new" 2>/dev/null || { rm -rf "$runtime.new" && cp -a "$other" "$runtime.new"; } || exit 1
+        cp -al "$other" "$runtime.new" 2>/dev/null || { rm -rf "$runtime.new" && cp -a "$other" "$runtime.new"; } || give_up
         put_in_place || exit 1
         found=yes
         break
@@ -44,5 +50,5 @@ if ! whole "$runtime"; then
     fi
 fi
 # It fails with another C library, or on a file system mounted noexec.
-said=$("$runtime/bin/java" -version 2>&1) || unusable "$said"
+case $1 in runtime-*) said=$("$runtime/bin/java" -version 2>&1) || unusable "$said" ;; esac
 echo "runtime present"

@@ -29,10 +29,13 @@ is_in_use() {
     return 1
 }
 
-# The watchdog process of an earlier agent may still use its runtime.
+# Arguments: the agent's command. The watchdog process of an earlier agent may still use its runtime.
 remove_other_builds() {
     for old in "$agent"/matriarch-*; do
         case $old in "$agent/${jar%.jar}".*) ;; *) rm -f "$old" ;; esac
+    done
+    for old in "$agent"/cache-*; do
+        case "$*" in *"$old/"*) ;; *) rm -rf "$old" ;; esac
     done
     for old in "$agent"/runtime-*; do
         [ "$old" = "$agent/$runtime" ] || is_in_use "$old/bin/java" || rm -rf "$old"
@@ -59,7 +62,7 @@ fi
 echo "$outcome"
 case $outcome in
     ready)
-        remove_other_builds
+        remove_other_builds "$@"
         tell_socket
         ;;
     died) tail -n 5 "$agent/agent.log" | cut -c 1-400 >&2 ;;

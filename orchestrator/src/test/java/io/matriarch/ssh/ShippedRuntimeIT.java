@@ -18,6 +18,7 @@ import io.matriarch.testing.TestSshd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The runtime that the agent module has linked, sent through a real sshd. The agent is {@link FakeAgent}. */
+/** The runtime that the agent module has linked, sent through a real sshd. The agent is mostly {@link FakeAgent}, and finds no etcd. */
 class ShippedRuntimeIT {
 
     private static final Path SHIPPED = Path.of("../agent/target/shipped");
@@ -68,6 +69,60 @@ class ShippedRuntimeIT {
         var repaired = open(connector, FIRST);
         assertThat(executable(repaired)).isEqualTo(java);
         assertThat(repaired.steps("uploading the Java runtime")).isNotEmpty();
+    }
+
+    @Test
+    void runsTheRealAgentFromItsCacheAndRepairsThat() throws IOException {
+        var runtime = new JavaRuntime(ARCHIVE, architecture(), Optional.of(SHIPPED.resolve("cache.tar.gz")));
+        var connector = connector(runtime, SHIPPED.resolve("agent.jar"));
+        var first = open(connector, FIRST);
+        var cache = mappedCache(first);
+
+        kill(first);
+        Files.writeString(cache, "damaged");
+        var repaired = open(connector, FIRST);
+        assertThat(mappedCache(repaired)).isEqualTo(cache);
+        assertThat(repaired.steps("uploading the AOT cache")).isNotEmpty();
+    }
+
+    @Test
+    void aServerWithoutAnAgentWaitsForNoUploadAndGetsNoDamagedCache() throws IOException {
+        var archive = SHIPPED.resolve("cache.tar.gz");
+        var connector =
+                connector(new JavaRuntime(ARCHIVE, architecture(), Optional.of(archive)), SHIPPED.resolve("agent.jar"));
+        var first = open(connector, FIRST);
+        var cache = mappedCache(first);
+        kill(first);
+        Files.writeString(cache, "damaged", StandardOpenOption.APPEND);
+        Files.createFile(
+                Files.createDirectories(sshd.nodes().resolve(FIRST.value()).resolve("data"))
+                        .resolve("postmaster.pid"));
+
+        var next = open(connector, FIRST);
+
+        assertThat(Path.of("/proc/" + next.attached().processId() + "/cmdline"))
+                .content()
+                .contains("-Xshare:auto")
+                .doesNotContain("AOTCache");
+        assertThat(next.steps("uploading")).isEmpty();
+    }
+
+    private static Path mappedCache(Heard heard) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + heard.attached().processId() + "/maps")).stream()
+                .filter(line -> line.endsWith("/agent.aot"))
+                .map(line -> Path.of(line.substring(line.indexOf('/'))))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void startsTheAgentWithoutACacheThatCannotBeUnpacked() throws IOException {
+        var cache = Files.writeString(local.resolve("cache.tar.gz"), "no archive");
+        var heard = open(connector(new JavaRuntime(ARCHIVE, architecture(), Optional.of(cache))), FIRST);
+
+        assertThat(executable(heard)).startsWith(runtimeOf(FIRST, ARCHIVE));
+        assertThat(heard.steps("going on without the AOT cache")).isNotEmpty();
+        assertThat(runtimeOf(FIRST, ARCHIVE).getParent()).isDirectoryNotContaining("glob:**/cache-*");
     }
 
     @Test
@@ -137,12 +192,16 @@ class ShippedRuntimeIT {
     }
 
     private SshConnector connector(JavaRuntime runtime) throws IOException {
+        return connector(runtime, FakeAgent.packedAs("one", local));
+    }
+
+    private SshConnector connector(JavaRuntime runtime, Path jar) {
         var installation = new AgentInstallation(
                 sshd.nodes().toString(),
-                FakeAgent.packedAs("one", local),
+                jar,
                 Optional.empty(),
                 Optional.empty(),
-                new EtcdChoice(List.of("http://127.0.0.1:2379")),
+                new EtcdChoice(List.of("http://%s:%d".formatted(TestSshd.ADDRESS, sshd.port()))),
                 Duration.ofSeconds(10),
                 Optional.of(runtime));
         var settings = SshSettings.of(sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile());

@@ -1,15 +1,17 @@
 package io.matriarch.installation;
 
-import java.net.URISyntaxException;
+import io.matriarch.runtime.internal.ClassPath;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** {@code matriarch server} as a process of its own, from the same jar as this one. */
 public final class OrchestratorProcess {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
+    private static final Pattern CDS_OPTION = Pattern.compile("-Xshare:|SharedArchive|ClassList|ArchiveClassesAtExit");
 
     private OrchestratorProcess() {}
 
@@ -33,6 +35,7 @@ public final class OrchestratorProcess {
                 "-XX:-OmitStackTraceInFastThrow",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(cacheOptions(jar));
         command.addAll(List.of("-jar", jar.toString()));
         command.addAll(List.of("server", "--config", workplace.configuration().toString()));
         var child = children.start("orchestrator", workplace.orchestrator(), Host.inside(inside, command));
@@ -49,22 +52,29 @@ public final class OrchestratorProcess {
         return child;
     }
 
+    /** As in {@code scripts/launch.sh}: the JVM refuses to start with a cache if the environment gives it CDS options. */
+    private static List<String> cacheOptions(Path jar) {
+        var cache = Path.of(jar.toString().replaceFirst("\\.jar$", "") + "-server.aot")
+                .toFile();
+        var inherited = System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS");
+        return cache.canRead()
+                        && cache.lastModified() >= jar.toFile().lastModified()
+                        && !CDS_OPTION.matcher(inherited).find()
+                ? List.of("-XX:AOTCache=" + cache, "-Xlog:aot=off", "-Xlog:cds=off")
+                : List.of();
+    }
+
     public static Path javaHome() {
         return Path.of(System.getProperty("java.home"));
     }
 
     /** What this process runs from has to be a jar: it is what is put on the nodes. */
     public static Path ownJar() {
-        var source = OrchestratorProcess.class.getProtectionDomain().getCodeSource();
-        try {
-            var path = Path.of(source.getLocation().toURI());
-            if (path.toString().endsWith(".jar")) {
-                return path;
-            }
-            throw new InstallationFailure(
-                    "matriarch puts its own jar on the nodes, and runs from " + path + ", which is none");
-        } catch (URISyntaxException impossible) {
-            throw new IllegalStateException("matriarch runs from nowhere", impossible);
+        var path = ClassPath.entryOf(OrchestratorProcess.class);
+        if (path.toString().endsWith(".jar")) {
+            return path;
         }
+        throw new InstallationFailure(
+                "matriarch puts its own jar on the nodes, and runs from " + path + ", which is none");
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.report;
 
+import io.matriarch.runtime.internal.ClassPath;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -24,11 +24,11 @@ public record BuildInfo(String version, String commit) {
     }
 
     private static Optional<Manifest> manifest() {
-        var source = BuildInfo.class.getProtectionDomain().getCodeSource();
-        if (source == null || !source.getLocation().getPath().endsWith(".jar")) {
+        var source = ClassPath.entryOf(BuildInfo.class);
+        if (!source.toString().endsWith(".jar")) {
             return Optional.empty();
         }
-        try (var jar = new JarFile(Path.of(source.getLocation().getPath()).toFile())) {
+        try (var jar = new JarFile(source.toFile())) {
             return Optional.ofNullable(jar.getManifest());
         } catch (IOException unreadable) {
             return Optional.empty();
