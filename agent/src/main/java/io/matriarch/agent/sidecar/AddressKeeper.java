@@ -44,8 +44,8 @@ public final class AddressKeeper implements AutoCloseable {
     private Optional<Wish> told = Optional.empty();
     private Optional<Wish> wish = Optional.empty();
     private Optional<Held> held = Optional.empty();
-    /** Whether another thread is using the key. */
-    private boolean isRenewing;
+    /** Uses the key until it has ended. */
+    private Optional<Thread> renewing = Optional.empty();
 
     /** The address as it was added last, with its network interface: that is not looked for each time. */
     private Optional<HostAddress> place = Optional.empty();
@@ -136,7 +136,7 @@ public final class AddressKeeper implements AutoCloseable {
                 : key.follow(wanted.terms().quiet(), PATIENCE);
     }
 
-    private Duration acquire(Wish wanted, Epoch epoch) {
+    private Duration acquire(Wish wanted, Epoch epoch) throws InterruptedException {
         var seen = key.look(PATIENCE);
         if (seen.isEmpty()) {
             return AGAIN;
@@ -185,15 +185,15 @@ public final class AddressKeeper implements AutoCloseable {
                 .name("address-claim")
                 .start(() -> outcome.set(key.renew(last.claim().record(), RENEWAL_PATIENCE)));
         if (!renewal.join(Duration.ofNanos(last.claim().lastCallNanos() - sentNanos))) {
-            isRenewing = true;
+            renewing = Optional.of(renewal);
             show(last);
             renewal.join();
-            isRenewing = false;
+            renewing = Optional.empty();
         }
         return Objects.requireNonNull(outcome.get());
     }
 
-    private void show(Held now) {
+    private void show(Held now) throws InterruptedException {
         var stay = now.claim().stay(ticker.nanos());
         if (stay.isEmpty()) {
             return;
@@ -227,10 +227,21 @@ public final class AddressKeeper implements AutoCloseable {
     }
 
     /** A renewal covers every lifetime that began before it was sent. It is tried only while there is time left to remove the address. */
-    private boolean extend(Held last) {
+    private boolean extend(Held last) throws InterruptedException {
+        var latest = last.claim().endNanos() - PATIENCE.toNanos();
+        try {
+            if (renewing.isPresent()
+                    && !renewing.get()
+                            .join(Duration.ofNanos(latest - ticker.nanos()).minus(AGAIN))) {
+                return false;
+            }
+        } catch (InterruptedException closed) {
+            drop(last.address());
+            throw closed;
+        }
         var sent = ticker.nanos();
-        var spare = Duration.ofNanos(last.claim().endNanos() - sent).minus(PATIENCE);
-        if (isRenewing || spare.compareTo(AGAIN) < 0 || key.renew(last.claim().record(), spare) != Outcome.WRITTEN) {
+        var spare = Duration.ofNanos(latest - sent);
+        if (spare.compareTo(AGAIN) < 0 || key.renew(last.claim().record(), spare) != Outcome.WRITTEN) {
             return false;
         }
         held = Optional.of(last.confirmed(sent));

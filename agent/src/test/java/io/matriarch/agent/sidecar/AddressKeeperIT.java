@@ -8,6 +8,7 @@ import io.matriarch.agent.sidecar.HostAddress.Kept;
 import io.matriarch.lease.AddressKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +56,7 @@ class AddressKeeperIT {
     private final AtomicReference<List<String>> troubles = new AtomicReference<>(List.of());
     private final List<AutoCloseable> open = new ArrayList<>();
     private final AtomicLong claimedNanos = new AtomicLong();
+    private final AtomicReference<Executable> beforeRenewal = new AtomicReference<>(() -> {});
     private TestEtcd etcd;
 
     @BeforeEach
@@ -109,6 +112,9 @@ class AddressKeeperIT {
         InvocationHandler handler = (_, method, arguments) -> {
             if (method.getName().equals("take")) {
                 claimedNanos.set(System.nanoTime());
+            }
+            if (method.getName().equals("renew")) {
+                beforeRenewal.getAndSet(() -> {}).execute();
             }
             return method.invoke(key, arguments);
         };
@@ -220,10 +226,20 @@ class AddressKeeperIT {
 
     @Test
     void staysThroughASlowCommandWhileEtcdRenewsTheLease(@TempDir Path directory) throws IOException {
+        assertStaysWith("[ $(grep -c replace \"$0\") = 3 ] && sleep 0.85", directory);
+    }
+
+    /** As when etcd changes its leader: the address is refreshed once more at the last moment. */
+    @Test
+    void staysThroughASlowCommandDuringASlowRenewal(@TempDir Path directory) throws IOException {
+        beforeRenewal.set(() -> beforeRenewal.set(() -> Pause.real().pause(Duration.ofMillis(400))));
+        assertStaysWith("[ $(grep -c replace \"$0\") = 3 ] && sleep 0.25", directory);
+    }
+
+    private void assertStaysWith(String beforeRefresh, Path directory) throws IOException {
         var log = Files.createFile(directory.resolve("commands"));
         var wish = leads(1, 1);
-        var script =
-                "echo \"$*\" >>\"$0\"; case $* in *replace*) [ $(grep -c replace \"$0\") = 3 ] && sleep 0.85;; esac; exec \"$@\"";
+        var script = "echo \"$*\" >>\"$0\"; case $* in *replace*) " + beforeRefresh + ";; esac; exec \"$@\"";
         var slow = List.of("sh", "-c", script, log.toString(), "ip", "netns", "exec", first);
         keeper(1)
                 .consider(new Wish(
