@@ -1,0 +1,1 @@
+"""Failovers on processes that have just started: `bench/cold`."""

@@ -1,0 +1,107 @@
+"""The command line of `bench/cold`."""
+
+import argparse
+import json
+import random
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import asdict
+from pathlib import Path
+
+from compare import HOME, SYSTEMS, say
+from harness.commands import LabError
+from harness.faults import FAULTS, Fault, crash, kill_orchestrator
+from harness.hosts import Hosts, session
+from harness.monitor import Monitor
+from harness.options import at_least
+from harness.outcome import Outcome
+from harness.trial import Trials
+from loaded.measure import FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S
+from loaded.report import row, table
+
+DESCRIPTION = """\
+Builds idle clusters in quorum mode. In each it kills the primary's postmaster ten times, then the orchestrator together
+with the primary's host. Reports outage and rejoin of the first, the tenth and that last failover. Needs root."""
+EXAMPLES = """\
+examples:
+  bench/cold                                  about 20 minutes
+  bench/cold --clusters 1 --product old.jar"""
+CRASHES = 10
+SETTLE_S = 15
+
+
+@contextmanager
+def lose_both(hosts: Hosts, host: str) -> Iterator[None]:
+    with kill_orchestrator(hosts, "ctl"), crash(hosts, host):
+        yield
+
+
+BOTH = Fault("both", "orchestrator and host lost", lose_both, needs_promotion=True)
+COLUMNS = {"first failover": 0, "tenth failover": CRASHES - 1, BOTH.title: CRASHES}
+
+
+def options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        "bench/cold", description=DESCRIPTION, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    add = parser.add_argument
+    add("--clusters", type=at_least(1), default=5, metavar="N", help="samples of each figure (default 5)")
+    add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
+    add("--out", type=Path, default=HOME / "target" / "cold.json", metavar="FILE", help="all samples as JSON")
+    return parser.parse_args()
+
+
+def measure(hosts: Hosts) -> list[Outcome]:
+    def ready() -> bool:
+        return hosts.cluster("ready", check=False).returncode == 0
+
+    say("building a cluster")
+    hosts.build(SYSTEMS["matriarch-quorum"])
+    outcomes = []
+    with closing(Monitor(hosts)) as monitor:
+        trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, ready)
+        for fault, runs in ((FAULTS["postmaster"], CRASHES), (BOTH, 1)):
+            time.sleep(SETTLE_S)
+            for _ in range(runs):
+                outcomes.append(trials.run(fault, lead_in_s=random.uniform(2, 3)))
+                say(f"{fault.title}: {outcomes[-1].sentence()}")
+    return outcomes
+
+
+def summary(clusters: list[list[Outcome]]) -> str:
+    rows = [
+        row(title, decimals, {name: [getattr(each[at], field) for each in clusters] for name, at in COLUMNS.items()})
+        for field, title, decimals in (
+            ("outage_s", "outage, s", 2),
+            ("streaming_s", "all standbys streaming, s", 1),
+            ("lost", "acknowledged writes lost", 0),
+        )
+    ]
+    return table(rows, {name: name for name in COLUMNS})
+
+
+def main() -> int:
+    asked = options()
+    clusters: list[list[Outcome]] = []
+    try:
+        asked.out.parent.mkdir(parents=True, exist_ok=True)
+        with session(asked.product.resolve()) as hosts:
+            described = hosts.describe(asked.product)
+            for _ in range(asked.clusters):
+                clusters.append(measure(hosts))
+                asked.out.write_text(json.dumps(described | {"clusters": clusters}, indent=2, default=asdict) + "\n")
+    except KeyboardInterrupt:
+        return 130
+    except (LabError, OSError) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 1
+    finally:
+        if clusters:
+            print(summary(clusters))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
