@@ -34,7 +34,9 @@ def initialize(hosts: Hosts, monitor: Monitor, scale: int) -> int:
 class Pgbench:
     """The TPC-B-like load. pgbench does not reconnect, so it is restarted when a client aborts or the primary moves."""
 
-    def __init__(self, hosts: Hosts, monitor: Monitor, clients: int) -> None:
+    def __init__(self, hosts: Hosts, monitor: Monitor, clients: int, rate: int = 0) -> None:
+        # Without a latency limit it would make up for an outage at full speed.
+        self._limit = [f"--rate={rate}", "--latency-limit=1000"] if rate else []
         self.restarts = 0
         self._hosts, self._monitor, self._clients = hosts, monitor, clients
         self._progress: list[tuple[float, float]] = []  # monotonic seconds, TPS in the second before
@@ -58,7 +60,7 @@ class Pgbench:
     def _run_once(self, primary: str) -> None:
         options = ["--no-vacuum", f"--client={self._clients}", "--jobs=2", "--time=1000000", "--progress=1"]
         process = subprocess.Popen(
-            self._hosts.client("pgbench", primary, *options),
+            self._hosts.client("pgbench", primary, *options, *self._limit),
             env=self._hosts.account(),
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,

@@ -95,7 +95,7 @@ class Trials:
             two_writable_s=round(two_writable, 3),
             repaired_s=round(repaired - at, 1),
             streaming_s=None if streaming is None else round(streaming - at, 1),
-            acknowledged=len(writes.seen.writes),
+            acknowledged=len(writes.seen.writes) + len(writes.application_times()),
             lost=lost,
             lost_bytes=lost_bytes,
             needless_failovers=changes - justified,

@@ -46,7 +46,8 @@ class Writes:
     def loss(self, old_timeline: int, now: Topology) -> tuple[int, int | None, int]:
         """After close(): how many acknowledged writes the primary lacks, their bytes of WAL, and the remainder."""
         stored = set(self._hosts.psql(now.primary, f"select seq from w where seq >= {self._first * 10**9}"))
-        lost = [(write.at, write.lsn) for write in self.seen.writes if str(write.seq) not in stored]
+        writes = [*self.seen.writes, *(read(self._application.notes) if self._application else [])]
+        lost = [(write.at, write.lsn) for write in writes if str(write.seq) not in stored]
         history = []
         if lost and now.timeline != old_timeline:
             history = self._hosts.psql(now.primary, f"select pg_read_file('pg_wal/{now.timeline:08X}.history')")

@@ -40,6 +40,7 @@ def options() -> argparse.Namespace:
     add("--only", type=chosen_of(SYSTEMS), default=list(SYSTEMS), metavar="LIST", help=f"of {', '.join(SYSTEMS)}")
     add("--faults", type=chosen_of(TITLES), default=list(TITLES), metavar="LIST", help=f"of {', '.join(TITLES)}")
     add("--steady", type=at_least(6), default=75, metavar="SECONDS", help="time to measure TPS (default 75)")
+    add("--rate", type=at_least(0), default=0, metavar="TPS", help="pgbench's rate during faults (default: no limit)")
     add(
         "--out",
         type=Path,
@@ -53,7 +54,7 @@ def options() -> argparse.Namespace:
 
 def main() -> int:
     asked = options()
-    plan = Plan(asked.faults, asked.runs, asked.scale, asked.clients, asked.steady, asked.warm_up)
+    plan = Plan(asked.faults, asked.runs, asked.scale, asked.clients, asked.steady, asked.warm_up, rate=asked.rate)
     store = None
     try:
         with session(asked.product) as hosts:
@@ -62,7 +63,7 @@ def main() -> int:
             hosts.require_free_space(len(hosts.hosts) * (5 + plan.scale * 0.03))
             parameters = hosts.environment["LAB_PG_PARAMETERS"]
             load = {"scale": plan.scale, "clients": plan.clients, "steady_s": plan.steady_s, "parameters": parameters}
-            load["warm_up_s"] = plan.warm_up_s
+            load |= {"warm_up_s": plan.warm_up_s, "rate": plan.rate}
             titles = {key: system.title for key, system in SYSTEMS.items()}
             store = Store(asked.out, hosts.describe(asked.product) | {"load": load}, titles, TITLES)
             say(f"results go to {asked.out}")

@@ -66,6 +66,7 @@ class Plan:
     steady_s: int
     warm_up_s: int = 60
     share: Fraction = Fraction(1)  # of all samples, to be complete after this turn
+    rate: int = 0  # transactions a second during the faults; 0 is no limit
 
     @property
     def tps_windows(self) -> int:
@@ -142,12 +143,18 @@ class Measurement:
                 measured.tps.append(pgbench.tps(began))
                 say(f"{self.system.title}: {measured.tps[-1]:.0f} TPS")
                 save()
+            if self.plan.rate:
+                pgbench.close()
+                hosts.psql(monitor.primary, "checkpoint")
+                pgbench = stack.enter_context(closing(Pgbench(hosts, monitor, self.plan.clients, self.plan.rate)))
             while pending := self.plan.pending(measured):
                 fault = FAULTS[pending[0]]
                 await_catch_up(monitor)
+                began = time.monotonic()
                 # At a random point of whatever the systems do periodically.
                 outcome = trials.run(fault, lead_in_s=random.uniform(2, 5))
                 measured.runs.append(outcome)
+                measured.fault_tps.append(pgbench.tps(began))
                 save()
                 say(f"{self.system.title}, {fault.title}: {outcome.sentence()}   [{len(pending) - 1} to go]")
                 if outcome.streaming_s is None:

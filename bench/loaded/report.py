@@ -28,6 +28,7 @@ class Measurements:
     aborted_initializations: int = 0
     errors: list[str] = field(default_factory=list)
     settings: dict[str, str] = field(default_factory=dict)
+    fault_tps: list[float] = field(default_factory=list)  # while pgbench was connected
 
 
 @dataclass(frozen=True)
@@ -84,6 +85,7 @@ def summarize(systems: Mapping[str, Measurements], faults: Mapping[str, str]) ->
             if attribute != "lost_bytes" or any(map(any, values.values())):
                 rows.append(row(f"{name}: {title}", decimals, values, better))
     rows.append(row("steady TPS", 0, {system: each.tps for system, each in systems.items()}, "higher"))
+    rows.append(row("TPS around the faults", 0, {system: each.fault_tps for system, each in systems.items()}))
     # A system that never ran under load has no figure, rather than 0.
     needless = {key: [each.needless_failovers] for key, each in systems.items() if each.tps or each.needless_failovers}
     rows.append(row("needless failovers", 0, needless))

@@ -47,6 +47,7 @@ class Store:
         paragraphs = [
             table(summarize(self.systems, self.faults), self.titles),
             "Median (range). A ratio above 1 favors Matriarch: Patroni / Matriarch for times, the inverse for TPS.",
+            "The libpq client reaches Matriarch through HAProxy and PgBouncer, and Patroni directly.",
         ]
         if different := differing_settings(self.systems):
             paragraphs.append(f"PostgreSQL settings that the systems set differently: {', '.join(different)}.")
