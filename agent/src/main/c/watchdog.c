@@ -71,6 +71,8 @@ static uint64_t last_obeyed;
 static bool killing;
 static int64_t killing_since;
 static DIR *proc;
+/* The last scan may have missed a process, so finding none proves nothing. */
+static bool scan_incomplete;
 
 /* The data directory without links, as /proc names a working directory. */
 static char home[PATH_MAX];
@@ -109,6 +111,7 @@ static bool works_in_home(pid_t pid) {
     snprintf(link, sizeof link, "%d/cwd", pid);
     ssize_t length = readlinkat(dirfd(proc), link, directory, sizeof directory - 1);
     if (length < 0) {
+        scan_incomplete |= errno == ENOMEM;
         return false;
     }
     directory[length] = '\0';
@@ -132,6 +135,7 @@ static bool read_server_process(pid_t pid, struct process *found) {
         return errno != ENOENT && errno != ESRCH;
     }
     ssize_t length = read(file, text, sizeof text - 1);
+    scan_incomplete |= length < 0 && errno != ESRCH;
     close(file);
     text[length < 0 ? 0 : length] = '\0';
     char *name = strchr(text, '(');
@@ -145,12 +149,20 @@ static bool read_server_process(pid_t pid, struct process *found) {
     return found->state != 'Z' && found->state != 'X' && (terminal == 0 || strcmp(name + 1, "postgres") == 0);
 }
 
+static const struct dirent *next_process(void) {
+    errno = 0;
+    const struct dirent *entry = readdir(proc);
+    scan_incomplete |= entry == NULL && errno != 0;
+    return entry;
+}
+
 /* Finds the server's processes, and sends each the signal unless that is 0. */
 static struct scan scan_server(int signal_number) {
     struct scan scan = {0};
     bool has_topmost = false;
+    scan_incomplete = false;
     rewinddir(proc);
-    for (const struct dirent *entry = readdir(proc); entry != NULL; entry = readdir(proc)) {
+    for (const struct dirent *entry = next_process(); entry != NULL; entry = next_process()) {
         struct process process;
         pid_t pid = (pid_t) strtol(entry->d_name, NULL, 10);
         if (pid <= 0 || !read_server_process(pid, &process)) {
@@ -172,7 +184,7 @@ static struct scan scan_server(int signal_number) {
 static int64_t continue_killing(void) {
     int64_t lasted = since(killing_since);
     struct scan scan = scan_server(lasted >= QUIT_TO_KILL ? SIGKILL : 0);
-    if (scan.postmaster == 0) {
+    if (scan.postmaster == 0 && !scan_incomplete) {
         killing = false;
         /* Only now: the log may be on the disk that stalls. */
         fputs("watchdog: killed PostgreSQL because the agent did not extend its write deadline\n", stderr);
@@ -198,7 +210,7 @@ static int64_t enforce_deadline(void) {
     }
     struct scan scan = scan_server(0);
     if (scan.postmaster == 0) {
-        return -1;
+        return scan_incomplete ? BETWEEN_KILLS : -1;
     }
     kill(scan.postmaster, SIGQUIT);
     killing = true;

@@ -136,6 +136,34 @@ class WatchdogProgramTest {
         assertThat(program).hasBinaryContent(sound);
     }
 
+    @Test
+    void aScanThatRunsOutOfMemoryIsRepeated() throws Exception {
+        Files.writeString(agent.resolve("fail.c"), """
+                #include <errno.h>
+                #include <sys/syscall.h>
+                #include <unistd.h>
+                ssize_t readlinkat(int at, const char *link, char *to, size_t size) {
+                    static int calls;
+                    errno = ENOMEM;
+                    return calls++ < 50000 ? -1 : syscall(SYS_readlinkat, at, link, to, size);
+                }
+                """);
+        assertThat(new ProcessBuilder("gcc", "-shared", "-fPIC", "-o", "fail.so", "fail.c")
+                        .directory(agent.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        var server = shell(data, "exec sleep 300");
+        var command = new ArrayList<>(WatchdogProgram.command(agent));
+        command.addAll(
+                List.of(watchdog.socket().toString(), data.toString(), new Vigil.Guard(System.nanoTime()).line()));
+        var failing = new ProcessBuilder(command);
+        failing.environment().put("LD_PRELOAD", agent.resolve("fail.so").toString());
+        started.add(failing.start());
+
+        Eventually.within(LIMIT, () -> !server.isAlive());
+    }
+
     private void start(Program program) throws IOException {
         if (program == Program.JVM) {
             // The native one cannot be installed over this.
