@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.deadman.Vigil;
 import io.matriarch.agent.decider.OwnView;
+import io.matriarch.agent.internal.RoutineThreads;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -28,8 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -84,8 +83,7 @@ final class AgentLoop {
     private final Outlets outlets;
     private final ServerWorker worker;
 
-    /** For what is done every second. A virtual thread that waits for a socket wakes three others on the way. */
-    private final ExecutorService routine = routineThreads();
+    private final ExecutorService routine = RoutineThreads.start("routine", ROUTINE_THREADS);
 
     private AgentState state;
     private volatile boolean ended;
@@ -100,20 +98,6 @@ final class AgentLoop {
         this.ticker = ticker;
         worker = new ServerWorker(outlets.server());
         outlets.server().onExit(this::exited);
-    }
-
-    /** Started ahead, so that a host at its limit of processes still renews the lease. No task waits for another. */
-    private static ExecutorService routineThreads() {
-        var pool = new ThreadPoolExecutor(
-                ROUTINE_THREADS,
-                ROUTINE_THREADS,
-                0,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                Thread.ofPlatform().name("routine-", 0).daemon().factory(),
-                (task, _) -> beside("routine", task));
-        pool.prestartAllCoreThreads();
-        return pool;
     }
 
     static BlockingQueue<Input> queue() {

@@ -39,6 +39,7 @@ final class EtcdLogin {
     private final Channel channel;
     private final EtcdAccess.Login user;
     private @Nullable CompletableFuture<String> token;
+    private volatile @Nullable Authorized authorized;
 
     /** Begins when etcd refuses the password. */
     private volatile Optional<Budget> backoff = Optional.empty();
@@ -161,12 +162,21 @@ final class EtcdLogin {
         return answer;
     }
 
+    private record Authorized(String token, Channel channel) {}
+
+    /** The same object for the same token: a {@link KeyStream} knows its connection by it. */
     private Channel with(String known) {
         if (known.equals(NOBODY_ASKS)) {
             return channel;
         }
-        var headers = new Metadata();
-        headers.put(TOKEN, known);
-        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        var last = authorized;
+        if (last == null || !last.token().equals(known)) {
+            var headers = new Metadata();
+            headers.put(TOKEN, known);
+            last = new Authorized(
+                    known, ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)));
+            authorized = last;
+        }
+        return last.channel();
     }
 }

@@ -118,6 +118,8 @@ final class EtcdMember {
                 .channelType(NioSocketChannel.class)
                 .directExecutor()
                 .disableRetry()
+                // With a fixed window gRPC sends no ping after each response.
+                .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .intercept(interceptors);
         resolvers.ifPresent(builder::nameResolverFactory);
         endpoint.tlsName().ifPresent(name -> builder.overrideAuthority(name + ":" + endpoint.port()));

@@ -63,7 +63,8 @@ final class GrpcEtcdCaller implements EtcdCaller {
                     return;
                 }
                 questionedNanos = now;
-                if (stream.filter(open -> !open.hasEnded() && open.question()).isEmpty()) {
+                if (stream.filter(open -> !open.hasEnded() && open.livesAfterPollOn(channels.preferred()))
+                        .isEmpty()) {
                     close();
                     stream = Optional.of(KeyStream.open(channels.preferred(), keys, _ -> changed.run()));
                 }

@@ -19,18 +19,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyStream implements ClientResponseObserver<WatchRequest, WatchResponse> {
 
+    /** Behind a gRPC proxy a stream can be dead on a connection that works. */
+    private static final int POLLS_PER_QUESTION = 10;
+
+    private final Channel channel;
     private final Consumer<WatchResponse> onChange;
     private final AtomicInteger unanswered = new AtomicInteger();
+    private long polls;
     private volatile boolean ended;
     private @Nullable ClientCallStreamObserver<WatchRequest> requests;
 
-    private KeyStream(Consumer<WatchResponse> onChange) {
+    private KeyStream(Channel channel, Consumer<WatchResponse> onChange) {
+        this.channel = channel;
         this.onChange = onChange;
     }
 
     /** @param onChange called on etcd's own thread, must not block: when the watch begins, and at every change */
     static KeyStream open(Channel channel, List<String> keys, Consumer<WatchResponse> onChange) {
-        var stream = new KeyStream(onChange);
+        var stream = new KeyStream(channel, onChange);
         var requests = WatchGrpc.newStub(channel).watch(stream);
         keys.forEach(key -> requests.onNext(watch(key)));
         return stream;
@@ -38,6 +44,11 @@ final class KeyStream implements ClientResponseObserver<WatchRequest, WatchRespo
 
     boolean hasEnded() {
         return ended;
+    }
+
+    /** Like {@link #question}, but rarely asks while the polls are answered on the stream's own connection. */
+    boolean livesAfterPollOn(Channel polled) {
+        return (polled.equals(channel) && unanswered.get() == 0 && ++polls % POLLS_PER_QUESTION != 0) || question();
     }
 
     /** Asks etcd whether it is still there; false when it has not answered the last questions. To be called now and then. */

@@ -152,6 +152,6 @@ final class WatchGroup {
             return true;
         }
         questionedNanos = ticker.nanos();
-        return current.question();
+        return current.livesAfterPollOn(channels.preferred());
     }
 }

@@ -16,6 +16,8 @@ public final class Carriers {
 
     /** Sees to it that there are enough, unless somebody has said how many. Before the first virtual thread; later it has no effect. */
     public static void provide() {
+        // Platform threads poll the sockets. A virtual one has to be woken before it wakes the one that waits.
+        System.getProperties().putIfAbsent("jdk.pollerMode", "1");
         if (System.getProperty(NUMBER) == null) {
             System.setProperty(
                     NUMBER,

@@ -104,11 +104,9 @@ public final class Processes {
 
     /** What {@code postmaster} has started; found without a look at every process of the machine, as {@link #all} takes. */
     List<Stat> childrenOf(long postmaster) {
-        var pid = Long.toString(postmaster);
         try {
-            var children = Files.readString(
-                    PROC.resolve(pid).resolve("task").resolve(pid).resolve("children"));
-            return children.lines()
+            return children(postmaster)
+                    .lines()
                     .flatMap(line -> Stream.of(line.split(" ", -1)))
                     .filter(child -> !child.isEmpty())
                     .flatMap(child -> alive(Long.parseLong(child)).stream())
@@ -117,6 +115,20 @@ public final class Processes {
             // Not every kernel lists them.
             return isAlive(postmaster) ? all() : List.of();
         }
+    }
+
+    /** False also if the kernel lists no children. */
+    public static boolean hasOneChild(Stat process) {
+        try {
+            var children = children(process.pid()).strip();
+            return !children.isEmpty() && !children.contains(" ");
+        } catch (IOException goneOrNotListed) {
+            return false;
+        }
+    }
+
+    private static String children(long pid) throws IOException {
+        return Files.readString(PROC.resolve(pid + "/task/" + pid + "/children"));
     }
 
     /** The one that applies WAL, of a standby or of a server that recovers from a crash. */

@@ -8,12 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A check that fails on a server which HAProxy already has down tells it nothing. With {@code Prefer: wait=SECONDS} its answer is held until the
- * instance becomes the leader, or for that long. A check of a server that is up is never held, because it has to notice a lost host.
+ * A check that fails on a server which HAProxy does not use tells it nothing. With {@code Prefer: wait=SECONDS} its answer is held until the
+ * instance becomes the leader, or for that long. A check that begins while the server is up is never held, because it has to notice a lost host.
  */
 final class HeldCheck {
 
     private static final Pattern WAIT = Pattern.compile("wait=(\\d{1,9})");
+
+    /** {@code NOLB} gets no new sessions, but has to notice a lost host for those that it has. A count after it means that a check has failed. */
+    private static final Pattern UNUSED = Pattern.compile("^DOWN|^NOLB;.* scur=0/");
+
     private static final long LONGEST_SECONDS = 10;
 
     private HeldCheck() {}
@@ -33,9 +37,9 @@ final class HeldCheck {
         return current.get();
     }
 
-    private static Optional<Long> secondsToHold(Headers request) {
+    static Optional<Long> secondsToHold(Headers request) {
         return Optional.ofNullable(request.getFirst("X-Haproxy-Server-State"))
-                .filter(state -> state.startsWith("DOWN"))
+                .filter(UNUSED.asPredicate())
                 .map(_ -> request.getFirst("Prefer"))
                 .map(WAIT::matcher)
                 .filter(Matcher::matches)

@@ -2,6 +2,7 @@ package io.matriarch.agent.rest;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.agent.internal.RoutineThreads;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -16,8 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,6 +36,9 @@ public final class RestServer implements AutoCloseable {
     /** The server that {@link RestHandover} has bound for the agent of this process, until that agent has started. */
     private static final AtomicReference<RestServer> BOUND_AHEAD = new AtomicReference<>();
 
+    /** Shared by all servers of the process. In a cluster of three, a standby holds six checks. */
+    private static final Executor THREADS = RoutineThreads.start("rest", 8);
+
     private final HttpServer server;
 
     /** Where it is present, {@link #server} listens on the loopback address, behind {@link #listener}. */
@@ -46,7 +49,6 @@ public final class RestServer implements AutoCloseable {
     /** A socket reports the wildcard address in another form. */
     private volatile Optional<InetSocketAddress> requested = Optional.empty();
 
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private volatile Function<Question, Answer> answers = _ -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
@@ -59,7 +61,7 @@ public final class RestServer implements AutoCloseable {
     private RestServer(HttpServer server, Optional<Https> https) {
         this.server = server;
         this.https = https;
-        server.setExecutor(threads);
+        server.setExecutor(THREADS);
         server.createContext("/", this::handle);
     }
 
@@ -307,7 +309,7 @@ public final class RestServer implements AutoCloseable {
     @Override
     public void close() {
         listener.ifPresent(HttpsListener::close);
+        leaderChanges.next().countDown();
         server.stop(0);
-        threads.shutdownNow();
     }
 }

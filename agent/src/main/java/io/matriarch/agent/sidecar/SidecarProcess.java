@@ -219,9 +219,10 @@ final class SidecarProcess {
         return true;
     }
 
-    /** See {@link FormerWorkers#disconnectFromLostHosts}. */
+    /** See {@link FormerWorkers#disconnectFromLostHosts}. A master with one child has no former workers. */
     void disconnectFromLostHosts(Sidecar sidecar) throws IOException {
-        if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
+        if (sidecar.reload() instanceof Reload.Dialogue dialogue
+                && process.filter(Processes::hasOneChild).isEmpty()) {
             new FormerWorkers(home.resolve(dialogue.master())).disconnectFromLostHosts(home.resolve(dialogue.socket()));
         }
     }

@@ -33,12 +33,14 @@ final class SidecarWorker implements Runnable {
     private volatile Upkeep upkeep;
     private volatile boolean suspended;
     private long portsCheckedNanos;
+    private long probedNanos;
 
     SidecarWorker(String name, SidecarProcess process, SidecarPorts ports, Ticker ticker, Troubles troubles) {
         this.name = name;
         this.process = process;
         this.ports = ports;
         this.portsCheckedNanos = ticker.nanos();
+        this.probedNanos = ticker.nanos();
         this.ticker = ticker;
         this.troubles = troubles;
         this.upkeep = Upkeep.begun(ticker.nanos());
@@ -127,7 +129,10 @@ final class SidecarWorker implements Runnable {
             upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }
         if (move == Move.NOTHING && alive) {
-            probe();
+            if (upkeep.isProbeDue(ticker.nanos() - probedNanos)) {
+                probedNanos = ticker.nanos();
+                probe();
+            }
             upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::disconnectFromLostHosts);
         }
     }

@@ -29,6 +29,7 @@ record Upkeep(
     private static final Duration WELL = Duration.ofMinutes(1);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(3);
     private static final int MOST_SILENCES = 3;
 
     /** What to do about a sidecar. */
@@ -69,6 +70,11 @@ record Upkeep(
                         .orElse(wanted.get().reloads())
                 ? Move.RELOAD
                 : Move.STOP;
+    }
+
+    /** In every round while something is wrong. */
+    boolean isProbeDue(long sinceProbeNanos) {
+        return silences > 0 || trouble.isPresent() || sinceProbeNanos >= BETWEEN_PROBES.toNanos();
     }
 
     /** It runs with this configuration: started just now, or found so. */

@@ -121,4 +121,12 @@ class UpkeepTest {
         assertThat(silent.trouble()).isEmpty();
         assertThat(silent.silent(first).trouble()).contains(first + " does not respond");
     }
+
+    @Test
+    void repeatsAFailedProbeWithoutWaitingForTheNext() {
+        var running = Upkeep.begun(0).running(first, 0);
+        assertThat(running.isProbeDue(2 * SECOND)).isFalse();
+        assertThat(running.isProbeDue(3 * SECOND)).isTrue();
+        assertThat(running.silent(first).isProbeDue(0)).isTrue();
+    }
 }
