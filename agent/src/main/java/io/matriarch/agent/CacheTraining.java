@@ -1,9 +1,12 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.Certificate;
 import io.matriarch.agent.postgres.DriverWarmup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.DeciderWarmup;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -13,6 +16,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Carriers;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -25,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
@@ -43,9 +48,9 @@ final class CacheTraining {
     /** Until the first calls to etcd have timed out. */
     private static final Duration RUN = Duration.ofSeconds(2);
 
-    /** What only a running PostgreSQL or an etcd that answers would load. */
+    /** What only a running PostgreSQL, an etcd that answers or a decision would load. */
     private static final Pattern PRELOADED = Pattern.compile(
-            "((?:io/matriarch/(?:agent|lease)|org/postgresql/(?:core|jdbc))/[\\w/$]+|io/etcd/jetcd/api/(?:Lease|Watch|Txn|Range|Put|Response|KeyValue)[\\w$]*)\\.class");
+            "((?:io/matriarch/(?:agent|lease|failover)|org/postgresql/(?:core|jdbc|shaded))/[\\w/$]+|io/etcd/jetcd/api/(?:Lease|Watch|Txn|Range|Put|Response|KeyValue)[\\w$]*)\\.class");
 
     private CacheTraining() {}
 
@@ -55,7 +60,7 @@ final class CacheTraining {
         var base = Path.of(arguments[0]);
         var waiting = new Waiting(Ticker.system(), Pause.real());
         var etcd = listener();
-        var config = config(base, etcd.getLocalPort());
+        var config = config(base, etcd.getLocalPort(), Map.of());
         var file = Files.writeString(base.resolve("config.json"), AgentJson.write(config));
         var home = Home.below(base, config.instance(), List.of());
         var agent = Thread.ofPlatform().daemon().start(() -> AgentMain.run(file));
@@ -68,6 +73,7 @@ final class CacheTraining {
             Rehearsal.of(config, true);
             Rehearsal.of(config, false);
             hasRun = waiting.until(waiting.deadline(TIMEOUT), Duration.ofMillis(100), () -> answers(config));
+            shakeHands(base, etcd.getLocalPort(), home);
             waiting.pause().pause(RUN);
         } finally {
             agent.interrupt();
@@ -82,7 +88,7 @@ final class CacheTraining {
         return new ServerSocket(0, 0, InetAddress.ofLiteral(LOOPBACK));
     }
 
-    private static AgentConfig config(Path base, int etcdPort) throws IOException {
+    private static AgentConfig config(Path base, int etcdPort, Map<String, String> named) throws IOException {
         var instance = InstanceId.parse("pg-training-1");
         var address = new NodeAddress(LOOPBACK);
         var usual = ClusterSettings.defaults();
@@ -110,12 +116,23 @@ final class CacheTraining {
                     Optional.empty(),
                     List.of("http://" + LOOPBACK + ":" + etcdPort),
                     Timings.of(settings).lease(),
-                    settings,
+                    settings.withNamed(new TreeMap<>(named)),
                     List.of(new Member(instance, address)),
                     password,
                     password,
                     new TreeMap<>());
         }
+    }
+
+    /** A rejoin begins with a login over TLS, which has a timeout. The agent has made that certificate unless openssl is missing. */
+    private static void shakeHands(Path base, int etcdPort, Home home) throws IOException {
+        var pair = Certificate.Pair.of(home);
+        var files = Map.of(
+                NamedSetting.REST_CERTFILE.key(),
+                pair.certificate().toString(),
+                NamedSetting.REST_KEYFILE.key(),
+                pair.key().toString());
+        HttpsListener.warmUp(new Https(config(base, etcdPort, files)));
     }
 
     private static void preload() throws IOException {

@@ -79,6 +79,9 @@ final class Rehearsal {
     private List<ServerWork> play() {
         inputs.add(new Input.ChannelOpened(CHANNEL));
         told(follow(1, true));
+        if (quorum) {
+            told(new Assignment.Detach(new Epoch(2)));
+        }
         told(follow(2, false));
         told(lead(2));
         told(follow(3, false));
@@ -87,6 +90,7 @@ final class Rehearsal {
         running = Optional.empty();
         inputs.add(new Input.PostmasterExited());
         goOn();
+        told(quorum ? new Assignment.Detach(new Epoch(5)) : follow(5, false));
         return works;
     }
 
@@ -144,6 +148,7 @@ final class Rehearsal {
             }
             case Action.Tell(var report) -> {
                 AgentJson.write(new FromAgent.Reported(report));
+                AgentStory.of(report);
                 PatroniKeys.member(report, state.config());
                 PatroniKeys.cluster(report, state.config(), NullNode.getInstance());
             }

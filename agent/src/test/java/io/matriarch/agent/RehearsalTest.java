@@ -18,5 +18,6 @@ class RehearsalTest {
                 .hasAtLeastOneElementOfType(ServerWork.FindEndOfWal.class)
                 .hasAtLeastOneElementOfType(ServerWork.StartStandby.class)
                 .hasAtLeastOneElementOfType(ServerWork.StartPrimary.class);
+        assertThat(works.contains(new ServerWork.Detach())).isEqualTo(quorum);
     }
 }

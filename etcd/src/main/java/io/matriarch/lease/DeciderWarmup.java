@@ -1,6 +1,7 @@
 package io.matriarch.lease;
 
 import io.matriarch.protocol.agent.LoggedDecision;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -15,6 +16,11 @@ import java.util.List;
 public final class DeciderWarmup {
 
     private DeciderWarmup() {}
+
+    /** Writes and reads the state, as a decider does before it tells any agent of a failover. */
+    public static void store(ClusterState state) {
+        var _ = DeciderJson.read(DeciderJson.write(new DeciderView.Base(0, state)), DeciderView.Base.class);
+    }
 
     /** Runs in the calling thread. */
     public static void run() {

@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.failover.Observations;
 import io.matriarch.json.ProtocolJson;
+import io.matriarch.lease.DeciderWarmup;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.node.NodeNews;
@@ -63,6 +64,7 @@ public final class Rehearsal {
     private ClusterState state = ClusterState.unknown(CLUSTER);
     private Observations seen = Observations.none(now);
     private Optional<InstanceId> crashed = Optional.empty();
+    private final List<ClusterEvent> events = new ArrayList<>();
     private long reports;
 
     private Rehearsal() {}
@@ -76,6 +78,12 @@ public final class Rehearsal {
      */
     public static List<InstanceId> of(int crashes, boolean quorum) {
         return new Rehearsal().play(crashes, quorum);
+    }
+
+    static List<ClusterEvent> eventsOf(int crashes, boolean quorum) {
+        var rehearsal = new Rehearsal();
+        rehearsal.play(crashes, quorum);
+        return rehearsal.events;
     }
 
     private List<InstanceId> play(int crashes, boolean quorum) {
@@ -125,7 +133,10 @@ public final class Rehearsal {
     /** Everybody does what it is told, and says so. */
     private void goOn() {
         now = now.plus(STEP);
-        for (var id : instances) {
+        var reporting = new ArrayList<>(instances);
+        // In every other epoch the crashed primary detaches before its standbys do, which leads to another decision.
+        crashed.filter(_ -> state.epoch().value() % 2 == 1).ifPresent(reporting::addFirst);
+        for (var id : reporting) {
             Assignments.of(state, id).ifPresent(assignment -> {
                 var order = ProtocolJson.read(ProtocolJson.write(new ToAgent.Assign(assignment)), ToAgent.class);
                 var answer = new FromAgent.Reported(report(id, ((ToAgent.Assign) order).assignment()));
@@ -141,7 +152,9 @@ public final class Rehearsal {
         var kept = codec.decodeEvent(EventManifests.of(event).toString(), codec.encode(event));
         EventSentences.sentence(kept);
         EventSentences.details(kept);
+        events.add(kept);
         state = state.evolve(kept);
+        DeciderWarmup.store(state);
     }
 
     private AgentReport report(InstanceId id, Assignment assignment) {
@@ -164,7 +177,7 @@ public final class Rehearsal {
                 reports,
                 id,
                 epoch,
-                isDown ? server(ServerState.CRASHED, Optional.empty(), false) : server(leads, pledges),
+                isDown ? crashedServer() : server(leads, pledges),
                 Optional.of(epoch).filter(_ -> leads),
                 leads ? Duration.ofSeconds(8) : Duration.ZERO,
                 Optional.empty(),
@@ -177,13 +190,24 @@ public final class Rehearsal {
                 Optional.empty());
     }
 
+    /** A real agent reports the exit before the end of WAL, so a cluster in quorum mode detaches its standbys first. */
+    private PostgresReport crashedServer() {
+        return state.suspicion().isEmpty() && state.change().isEmpty()
+                ? server(ServerState.STOPPING, Optional.of(ServerRole.PRIMARY), false)
+                : server(ServerState.CRASHED, Optional.empty(), false);
+    }
+
     private PostgresReport server(boolean leads, boolean pledges) {
         return server(
                 ServerState.RUNNING, Optional.of(leads ? ServerRole.PRIMARY : ServerRole.STANDBY), !leads && !pledges);
     }
 
     private PostgresReport server(ServerState what, Optional<ServerRole> role, boolean streams) {
-        var timeline = new Timeline(Math.max(1, (int) state.epoch().value()));
+        var isPromoted = what == ServerState.RUNNING && role.equals(Optional.of(ServerRole.PRIMARY));
+        var timeline = state.leader()
+                .filter(_ -> !isPromoted)
+                .map(leader -> leader.timeline())
+                .orElseGet(() -> new Timeline(Math.max(1, (int) state.epoch().value())));
         var upstream = state.leader().map(leader -> address(leader.instance()));
         var epoch = Optional.of(state.epoch()).filter(_ -> state.isQuorum());
         return new PostgresReport(

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -22,6 +23,7 @@ final class AgentHost {
     private final SshSettings settings;
     private final AgentInstallation installation;
     private final AgentBuild build;
+    private final Set<String> failedCaches;
     private final AgentJar jar;
     private final String home;
     private final Consumer<String> progress;
@@ -31,12 +33,14 @@ final class AgentHost {
             SshSettings settings,
             AgentInstallation installation,
             AgentBuild build,
+            Set<String> failedCaches,
             InstanceId instance,
             Consumer<String> progress) {
         this.session = session;
         this.settings = settings;
         this.installation = installation;
         this.build = build;
+        this.failedCaches = failedCaches;
         this.jar = build.jar();
         this.home = home(installation, instance);
         this.progress = progress;
@@ -55,13 +59,15 @@ final class AgentHost {
      * @param machine the running kernel's id: two nodes with the same one may share a file system
      * @param agent the agent that runs
      * @param socket where an agent listens
+     * @param hasServer whether there is a postmaster.pid
      */
     record Survey(
             Optional<String> javaHome,
             String architecture,
             String machine,
             Optional<RunningAgent> agent,
-            String socket) {}
+            String socket,
+            boolean hasServer) {}
 
     /**
      * An agent.
@@ -89,7 +95,8 @@ final class AgentHost {
                 answer.value("architecture").orElse("unknown"),
                 answer.value("machine").orElse(""),
                 agent,
-                socketIn(answer));
+                socketIn(answer),
+                answer.says("server"));
     }
 
     Optional<HostConfiguration> configuration() throws SshFailure {
@@ -101,8 +108,18 @@ final class AgentHost {
         var installer = new AgentInstaller(session, settings, home, progress);
         var java = chooseJava(survey, installer);
         installer.installJar(jar);
-        cacheFor(java).ifPresent(installer::installCache);
-        return new Survey(Optional.of(java), survey.architecture(), survey.machine(), survey.agent(), survey.socket());
+        var cache = cacheFor(java).filter(_ -> !failedCaches.contains(home));
+        if (cache.isPresent() && !installer.installCache(cache.get())) {
+            // A timeout closes the session, so the agent starts only at the next attempt.
+            failedCaches.add(home);
+        }
+        return new Survey(
+                Optional.of(java),
+                survey.architecture(),
+                survey.machine(),
+                survey.agent(),
+                survey.socket(),
+                survey.hasServer());
     }
 
     /** {@code launch.sh} leaves out a cache that is missing or damaged. */
@@ -217,7 +234,8 @@ final class AgentHost {
     private List<String> command(String java) {
         return List.of(
                 java + "/bin/java",
-                "-Xms8m",
+                // The objects of the AOT cache have to fit, which scripts/agent-cache checks.
+                "-Xms12m",
                 "-Xmx128m",
                 "-Xss512k",
                 "-XX:+UseSerialGC",

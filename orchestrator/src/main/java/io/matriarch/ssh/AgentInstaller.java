@@ -37,12 +37,14 @@ record AgentInstaller(SshSession session, SshSettings settings, String home, Con
         return is("present", answer.value("runtime")) ? Optional.empty() : Optional.of(answer.complaint());
     }
 
-    /** The agent only starts more slowly without it. */
-    void installCache(AgentBuild.Archive cache) {
+    /** False if that has failed. The agent only starts more slowly without it. */
+    boolean installCache(AgentBuild.Archive cache) {
         try {
             install("AOT cache", RemoteScript.CACHE, cache);
+            return true;
         } catch (SshFailure failed) {
             progress.accept("going on without the AOT cache: " + failed.why());
+            return false;
         }
     }
 

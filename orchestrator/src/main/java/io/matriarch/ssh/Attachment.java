@@ -75,7 +75,8 @@ record Attachment(
         }
         var survey = host.survey();
         if (survey.agent().isEmpty()) {
-            return start(install(survey), profile);
+            // A server without an agent has seconds of its lease left, so it waits for no other instance's upload.
+            return start(survey.hasServer() ? host.install(survey) : install(survey), profile);
         }
         var running = survey.agent().get();
         return switch (greet(survey, running, stoppedAgent)) {

@@ -41,6 +41,10 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     private final SshSettings settings;
     private final AgentInstallation installation;
     private final AgentBuild build;
+
+    /** The directories of the instances on which installing the AOT cache is not tried again. */
+    private final Set<String> failedCaches = ConcurrentHashMap.newKeySet();
+
     private final AgentConfigs configs;
     private final Ticker ticker;
     private final SshRoutes routes;
@@ -167,7 +171,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     }
 
     Attachment attachment(SshSession session, NodeProfile profile, Consumer<String> progress) {
-        var host = new AgentHost(session, settings, installation, build, profile.instance(), progress);
+        var host = new AgentHost(session, settings, installation, build, failedCaches, profile.instance(), progress);
         return new Attachment(
                 session,
                 host,

@@ -50,5 +50,6 @@ for pid in $(agents); do
     if [ -S "$agent/agent.sock" ] || [ -S "$(cat "$agent/socket-path" 2>/dev/null)" ]; then echo "listens yes"; fi
     break
 done
+if [ -f "$data/postmaster.pid" ]; then echo "server yes"; fi
 find_java
 tell_socket

@@ -16,4 +16,11 @@ class RehearsalTest {
             assertThat(IntStream.range(1, 7)).noneMatch(i -> Objects.equals(leaders.get(i), leaders.get(i - 1)));
         }
     }
+
+    @Test
+    void coversBothProofsOfAQuorumFailover() {
+        assertThat(Rehearsal.eventsOf(3, true).toString())
+                .contains(
+                        "has stopped, and the candidate has every commit", "enough synchronous standbys have detached");
+    }
 }

@@ -16,6 +16,7 @@ import io.matriarch.testing.Eventually;
 import io.matriarch.testing.MemorySecrets;
 import io.matriarch.testing.TestSshd;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,14 @@ class ShippedRuntimeIT {
     }
 
     @Test
+    void theCacheHasTheLambdasOfAPromotion() throws IOException {
+        try (var cache = new GZIPInputStream(Files.newInputStream(SHIPPED.resolve("cache.tar.gz")))) {
+            var bytes = new String(cache.readAllBytes(), StandardCharsets.ISO_8859_1);
+            assertThat(bytes.indexOf("postgres/Promoting$$Lambda")).isPositive();
+        }
+    }
+
+    @Test
     void aServerWithoutAnAgentWaitsForNoUploadAndGetsNoDamagedCache() throws IOException {
         var archive = SHIPPED.resolve("cache.tar.gz");
         var connector =
@@ -107,6 +117,25 @@ class ShippedRuntimeIT {
         assertThat(next.steps("uploading")).isEmpty();
     }
 
+    @Test
+    void aServerWithoutAnAgentDoesNotWaitForTheInstallationOfAnotherInstance() throws Exception {
+        var slow = wrapper("slow", """
+                case "$0 $1" in *pg-test-2*-version) touch "${0%%/agent/*}/installing"; while [ -e "${0%%/agent/*}/installing" ]; do sleep 0.1; done ;; esac
+                exec -a "$0" %s/bin/java "$@\"""".formatted(System.getProperty("java.home")));
+        var connector = connector(new JavaRuntime(slow, architecture()));
+        kill(open(connector, FIRST));
+        Files.createFile(
+                Files.createDirectories(sshd.nodes().resolve("pg-test-1/data")).resolve("postmaster.pid"));
+        var installing = sshd.nodes().resolve("pg-test-2/installing");
+        var second = open(connector, SECOND);
+        Eventually.within(Duration.ofSeconds(30), () -> Files.exists(installing));
+
+        assertThat(open(connector, FIRST).attached().processId()).isPositive();
+
+        Files.delete(installing);
+        assertThat(second.attached().processId()).isPositive();
+    }
+
     private static Path mappedCache(Heard heard) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + heard.attached().processId() + "/maps")).stream()
                 .filter(line -> line.endsWith("/agent.aot"))
@@ -118,11 +147,15 @@ class ShippedRuntimeIT {
     @Test
     void startsTheAgentWithoutACacheThatCannotBeUnpacked() throws IOException {
         var cache = Files.writeString(local.resolve("cache.tar.gz"), "no archive");
-        var heard = open(connector(new JavaRuntime(ARCHIVE, architecture(), Optional.of(cache))), FIRST);
+        var connector = connector(new JavaRuntime(ARCHIVE, architecture(), Optional.of(cache)));
+        var heard = open(connector, FIRST);
 
         assertThat(executable(heard)).startsWith(runtimeOf(FIRST, ARCHIVE));
         assertThat(heard.steps("going on without the AOT cache")).isNotEmpty();
         assertThat(runtimeOf(FIRST, ARCHIVE).getParent()).isDirectoryNotContaining("glob:**/cache-*");
+
+        kill(heard);
+        assertThat(open(connector, FIRST).steps("uploading")).isEmpty();
     }
 
     @Test
