@@ -22,7 +22,7 @@ final class CacheLinks {
     /** Each lambda takes memory, so work that no failover waits for is left out. */
     private static final Pattern LINKED = Pattern.compile(
             "(io/matriarch/(?:lease/|failover/|protocol/(?:agent/|internal/report/|\\w+/SharedWal)"
-                    + "|agent/(?:[A-Z]|callback/|decider/|patroni/|rest/Snapshot|sidecar/Pool"
+                    + "|agent/(?:[A-Z]|callback/|decider/|patroni/|rest/Snapshot|sidecar/(?:Address|Former|Pool|Stale)"
                     + "|postgres/(?:Canaries|Comparison|Configuration|Counting|Fitness|GivingWay|History|Installation|LocalPostgres|LocalWal|OwnWal"
                     + "|Postmaster|Processes|Promot|Replay|ServerLog|Shutdown|Sql|UserSlots|WalFiles|WalPages|WalRecords)))\\S*) id: \\d+");
 

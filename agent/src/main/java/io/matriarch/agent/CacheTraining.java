@@ -127,11 +127,9 @@ final class CacheTraining {
     /** A rejoin begins with a login over TLS, which has a timeout. The agent has made that certificate unless openssl is missing. */
     private static void shakeHands(Path base, int etcdPort, Home home) throws IOException {
         var pair = Certificate.Pair.of(home);
-        var files = Map.of(
-                NamedSetting.REST_CERTFILE.key(),
-                pair.certificate().toString(),
-                NamedSetting.REST_KEYFILE.key(),
-                pair.key().toString());
+        var files = new TreeMap<String, String>();
+        files.put(NamedSetting.REST_CERTFILE.key(), pair.certificate().toString());
+        files.put(NamedSetting.REST_KEYFILE.key(), pair.key().toString());
         HttpsListener.warmUp(new Https(config(base, etcdPort, files)));
     }
 
