@@ -259,14 +259,18 @@ final class ServicesIT {
                             Map.Entry::getKey, sign -> watchers.submit(() -> firstMoment(sign.getValue()))));
             await(() -> leader().equals(next));
             var promoted = lab.api().cluster().leaderSince().orElseThrow();
-            assertThat(Duration.between(promoted, clients.get())).isLessThan(AT_ONCE);
-            assertThat(Duration.between(promoted, relayed.get())).isLessThan(AT_ONCE);
+            assertThat(Duration.between(promoted, clients.get())).as("writers").isLessThan(AT_ONCE);
+            assertThat(Duration.between(promoted, relayed.get()))
+                    .as("relayed writers")
+                    .isLessThan(AT_ONCE);
             for (var other : others.entrySet()) {
                 assertThat(Duration.between(promoted, other.getValue().get()))
                         .as(other.getKey())
                         .isLessThan(AT_ONCE);
             }
-            assertThat(Duration.between(promoted, address.get())).isLessThan(AT_ONCE);
+            assertThat(Duration.between(promoted, address.get()))
+                    .as("virtual IP")
+                    .isLessThan(AT_ONCE);
             assertThat(letsIn(third, "clerk")).isFalse();
 
             giveBack(leader);

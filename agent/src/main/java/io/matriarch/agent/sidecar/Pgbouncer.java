@@ -15,6 +15,7 @@ import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.RoleSpec;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,22 @@ final class Pgbouncer {
                 .map(spec -> new Pgbouncer(situation, spec, preparedStatements))
                 .map(both -> List.of(both.toOwnServer(), both.toLeader()))
                 .orElse(List.of());
+    }
+
+    /** The pooler to which this host passes the primary's clients; empty on the primary itself. */
+    static Optional<InetSocketAddress> ofRemotePrimary(Situation situation) {
+        var config = situation.config();
+        var pooler = config.settings().around().pooler();
+        if (pooler.isPresent()) {
+            for (var member : config.members()) {
+                if (situation.leader().equals(Optional.of(member.instance()))
+                        && !member.instance().equals(config.instance())) {
+                    return Optional.of(new InetSocketAddress(
+                            member.address().value(), pooler.get().leaderPort()));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Where one takes commands, below its directory. */

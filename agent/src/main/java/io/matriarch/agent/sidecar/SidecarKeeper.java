@@ -33,6 +33,7 @@ public final class SidecarKeeper implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final Troubles troubles;
     private final RecentSockets sockets;
+    private final FormerPrimaryProbe formerPrimary;
     private final Optional<PoolerVersion> pooler;
     private final Optional<HaproxyVersion> haproxy;
     private Optional<Situation> situation = Optional.empty();
@@ -48,6 +49,7 @@ public final class SidecarKeeper implements AutoCloseable {
         this.waiting = waiting;
         this.troubles = troubles;
         this.sockets = new RecentSockets(waiting.ticker());
+        this.formerPrimary = new FormerPrimaryProbe(waiting.ticker());
         var commands = new Commands(account, Path.of("/"));
         this.pooler = PoolerVersion.installed(commands);
         this.haproxy = HaproxyVersion.installed(commands);
@@ -64,6 +66,9 @@ public final class SidecarKeeper implements AutoCloseable {
             var probe = new ServiceProbe(
                     directory, waiting, pooler.filter(PoolerVersion::showsState).isPresent());
             threads.add(Thread.ofVirtual().name("service probe").start(() -> probe.run(this::current, troubles)));
+        }
+        if (next.betweenLeaders() && situation.filter(Situation::betweenLeaders).isEmpty()) {
+            Pgbouncer.ofRemotePrimary(next).ifPresent(formerPrimary::start);
         }
         situation = Optional.of(next);
         var transactions = next.config().settings().around().pooler().filter(spec -> spec.mode() != PoolMode.SESSION);
@@ -137,7 +142,7 @@ public final class SidecarKeeper implements AutoCloseable {
         return workers.computeIfAbsent(name, _ -> {
             var worker = new SidecarWorker(
                     name,
-                    new SidecarProcess(name, directory, account, waiting),
+                    new SidecarProcess(name, directory, account, waiting, formerPrimary),
                     new SidecarPorts(name, directory, sockets),
                     waiting.ticker(),
                     troubles);

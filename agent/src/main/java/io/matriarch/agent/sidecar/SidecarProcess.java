@@ -63,13 +63,15 @@ final class SidecarProcess {
     private final Path home;
     private final OsAccount account;
     private final Waiting waiting;
+    private final FormerPrimaryProbe formerPrimary;
     private Optional<Processes.Stat> process = Optional.empty();
 
-    SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting) {
+    SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
         this.name = name;
         this.home = directory.resolve(name);
         this.account = account;
         this.waiting = waiting;
+        this.formerPrimary = formerPrimary;
     }
 
     /** Whether {@code directory} is that of a sidecar, and an agent has left a process there. */
@@ -278,7 +280,7 @@ final class SidecarProcess {
             } else {
                 console.tell(reload.commands());
             }
-            StaleServerConnections.close(console, waiting);
+            StaleServerConnections.close(console, waiting, formerPrimary);
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.
             throw new IOException(unknown.getMessage(), unknown);

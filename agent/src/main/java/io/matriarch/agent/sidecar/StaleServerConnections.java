@@ -2,10 +2,9 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Waiting;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,8 +30,8 @@ final class StaleServerConnections {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleServerConnections.class);
 
-    /** The host's kernel answers the handshake, so a slow server does not count as unreachable. */
-    private static final int HANDSHAKE_MILLIS = 500;
+    /** From the reload, for waiting clients to get a connection to the new primary. {@code query_timeout} would disconnect them. */
+    private static final Duration QUEUE_GRACE = Duration.ofMillis(500);
 
     private static final long MIN_QUERY_TIMEOUT_MILLIS = 250;
     private static final long MAX_QUERY_TIMEOUT_MILLIS = 1_000;
@@ -42,10 +41,12 @@ final class StaleServerConnections {
 
     private final PoolerConsole console;
     private final Waiting waiting;
+    private final FormerPrimaryProbe probe;
     private final long reloadedNanos;
     private final Map<String, Boolean> reachableHosts = new TreeMap<>();
 
-    private StaleServerConnections(PoolerConsole console, Waiting waiting) {
+    private StaleServerConnections(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) {
+        this.probe = probe;
         this.console = console;
         this.waiting = waiting;
         this.reloadedNanos = waiting.ticker().nanos();
@@ -56,8 +57,8 @@ final class StaleServerConnections {
      *
      * @throws IOException if settings may have been left changed; the next {@code RELOAD} resets them
      */
-    static void close(PoolerConsole console, Waiting waiting) throws IOException {
-        new StaleServerConnections(console, waiting).closeAll();
+    static void close(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) throws IOException {
+        new StaleServerConnections(console, waiting, probe).closeAll();
     }
 
     private void closeAll() throws IOException {
@@ -66,6 +67,10 @@ final class StaleServerConnections {
             return;
         }
         LOG.warn("closing PgBouncer's connections of {} to the former primary, which is unreachable", affected);
+        while (sinceReload().compareTo(QUEUE_GRACE) < 0
+                && hasWaitedLongerThan(sinceReload(), console.ask("SHOW POOLS"))) {
+            pause();
+        }
         try (var _ = console.restorerOf(CHANGED_SETTINGS)) {
             expire();
         }
@@ -76,19 +81,34 @@ final class StaleServerConnections {
         console.tell(List.of("SET server_fast_close = '1'"));
         var deadline = waiting.deadline(TIMEOUT);
         do {
-            var sinceReload = Duration.ofNanos(waiting.ticker().nanos() - reloadedNanos);
-            console.tell(List.of("SET query_timeout = '%s'".formatted(queryTimeoutSeconds(sinceReload))));
-            try {
-                waiting.pause().pause(POLL_INTERVAL);
-            } catch (InterruptedException stopping) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted while closing connections to the former primary", stopping);
-            }
+            console.tell(List.of("SET query_timeout = '%s'".formatted(queryTimeoutSeconds(sinceReload()))));
+            pause();
             if (affectedDatabases().isEmpty()) {
                 return;
             }
         } while (!deadline.hasPassed());
         LOG.warn("some clients still send to the former primary; tcp_user_timeout will close their connections");
+    }
+
+    private Duration sinceReload() {
+        return Duration.ofNanos(waiting.ticker().nanos() - reloadedNanos);
+    }
+
+    private void pause() throws IOException {
+        try {
+            waiting.pause().pause(POLL_INTERVAL);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while closing connections to the former primary", stopping);
+        }
+    }
+
+    /** Whether a client has, by the rows of {@code SHOW POOLS}. */
+    static boolean hasWaitedLongerThan(Duration time, List<SortedMap<String, String>> pools) {
+        return pools.stream()
+                .map(pool -> Duration.ofSeconds(Long.parseLong(pool.getOrDefault("maxwait", "0")))
+                        .plus(Long.parseLong(pool.getOrDefault("maxwait_us", "0")), ChronoUnit.MICROS))
+                .anyMatch(longest -> longest.compareTo(time) > 0);
     }
 
     /**
@@ -105,7 +125,7 @@ final class StaleServerConnections {
         return databases(
                 console.ask("SHOW SERVERS"),
                 console.ask("SHOW DATABASES"),
-                address -> reachableHosts.computeIfAbsent(address.getHostString(), _ -> isReachable(address)));
+                address -> reachableHosts.computeIfAbsent(address.getHostString(), _ -> probe.isReachable(address)));
     }
 
     /** The databases with a connection in use to an unreachable address that is not their configured host. Probes each address once. */
@@ -131,16 +151,5 @@ final class StaleServerConnections {
             }
         }
         return found;
-    }
-
-    private static boolean isReachable(InetSocketAddress address) {
-        try (var socket = new Socket()) {
-            socket.connect(address, HANDSHAKE_MILLIS);
-            return true;
-        } catch (ConnectException refused) {
-            return true;
-        } catch (IOException unreachable) {
-            return false;
-        }
     }
 }

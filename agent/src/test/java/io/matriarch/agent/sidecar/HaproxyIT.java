@@ -55,7 +55,11 @@ class HaproxyIT {
         });
         agent.start();
         var haproxy = new SidecarProcess(
-                "haproxy", directory, OsAccount.ofThisProcess(), new Waiting(Ticker.system(), Pause.real()));
+                "haproxy",
+                directory,
+                OsAccount.ofThisProcess(),
+                new Waiting(Ticker.system(), Pause.real()),
+                new FormerPrimaryProbe(Ticker.system()));
         try (var host = new LosableHost(SERVER, SERVER);
                 var client = new Socket()) {
             host.lose();
@@ -94,7 +98,11 @@ class HaproxyIT {
         });
         agent.start();
         var haproxy = new SidecarProcess(
-                "haproxy", directory, OsAccount.ofThisProcess(), new Waiting(Ticker.system(), Pause.real()));
+                "haproxy",
+                directory,
+                OsAccount.ofThisProcess(),
+                new Waiting(Ticker.system(), Pause.real()),
+                new FormerPrimaryProbe(Ticker.system()));
         try {
             var sidecar = Haproxy.of(situation).orElseThrow();
             assertThat(haproxy.prepare(sidecar)).isEmpty();

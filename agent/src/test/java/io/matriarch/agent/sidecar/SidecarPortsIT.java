@@ -54,7 +54,8 @@ class SidecarPortsIT {
 
     @Test
     void waitsForATakenPortAndReportsAProcessThatJoinsLater() throws Exception {
-        var foreign = new SidecarProcess("haproxy", directory.resolve("foreign"), ACCOUNT, waiting);
+        var foreign = new SidecarProcess(
+                "haproxy", directory.resolve("foreign"), ACCOUNT, waiting, new FormerPrimaryProbe(Ticker.system()));
         var haproxy = Haproxy.of(situation(PORT, false)).orElseThrow();
         var all = new Troubles();
         all.begin(troubles::set);

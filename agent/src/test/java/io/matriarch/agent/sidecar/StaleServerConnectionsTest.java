@@ -30,6 +30,15 @@ final class StaleServerConnectionsTest {
     }
 
     @Test
+    void findsClientsThatHaveWaitedSinceBeforeTheReload() {
+        var pools = List.<SortedMap<String, String>>of(new TreeMap<>(Map.of("maxwait", "1", "maxwait_us", "200000")));
+        assertThat(StaleServerConnections.hasWaitedLongerThan(Duration.ofMillis(1199), pools))
+                .isTrue();
+        assertThat(StaleServerConnections.hasWaitedLongerThan(Duration.ofMillis(1200), pools))
+                .isFalse();
+    }
+
+    @Test
     void leavesAReachableFormerPrimaryAlone() {
         var servers = List.of(server("shop", "active", "10.0.0.1"));
 

@@ -1,0 +1,54 @@
+package io.matriarch.agent.sidecar;
+
+import io.matriarch.runtime.Deadline;
+import io.matriarch.runtime.Ticker;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Tells by a TCP handshake whether a former primary's host is reachable. The wait for a lost host can overlap the promotion. */
+final class FormerPrimaryProbe {
+
+    /** The host's kernel answers the handshake, so a slow server does not count as unreachable. */
+    private static final int HANDSHAKE_MILLIS = 500;
+
+    /** The host may have come back after that. */
+    private static final Duration VALID_FOR = Duration.ofSeconds(3);
+
+    private record Attempt(InetSocketAddress address, Deadline expiry, CompletableFuture<Boolean> reachable) {}
+
+    private final Ticker ticker;
+    private volatile Optional<Attempt> early = Optional.empty();
+
+    FormerPrimaryProbe(Ticker ticker) {
+        this.ticker = ticker;
+    }
+
+    /** Begins a handshake and returns at once. */
+    void start(InetSocketAddress address) {
+        var reachable = CompletableFuture.supplyAsync(() -> answers(address), Thread::startVirtualThread);
+        early = Optional.of(new Attempt(address, Deadline.in(VALID_FOR, ticker), reachable));
+    }
+
+    /** A host that answered the early handshake is asked again, since it may have been lost since. */
+    boolean isReachable(InetSocketAddress address) {
+        var recent = early.filter(attempt ->
+                attempt.address().equals(address) && !attempt.expiry().hasPassed());
+        return (recent.isEmpty() || recent.get().reachable().join()) && answers(address);
+    }
+
+    private static boolean answers(InetSocketAddress address) {
+        try (var socket = new Socket()) {
+            socket.connect(address, HANDSHAKE_MILLIS);
+            return true;
+        } catch (ConnectException refused) {
+            return true;
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+}
