@@ -9,6 +9,7 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.id.Epoch;
@@ -383,6 +384,20 @@ class FollowingTest {
         world.told(follow(2)).settles();
         assertThat(world.works()).startsWith("CheckFit", "Rewind", "StartStandby");
         assertThat(world.postgres().state()).isEqualTo(ServerState.RUNNING);
+    }
+
+    @Test
+    void rewindsAStandbyWhoseWalReceiverRepeatsTheEndOfTheOldTimeline() {
+        var world = new AgentWorld().runningStandby().attached().told(follow(2)).settles();
+        var fork = new Lsn(world.position.value() - 8);
+        world.fit = new Fit.Diverged(fork, world.position);
+        world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(world.position)));
+        world.runs(Duration.ofSeconds(10));
+        assertThat(world.works()).doesNotContain("Stop");
+
+        world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(fork)));
+        world.runs(Duration.ofSeconds(10));
+        assertThat(world.works()).containsSubsequence("Stop", "Rewind", "StartStandby");
     }
 
     @Test

@@ -34,7 +34,8 @@ final class Look {
      *
      * <p>A standby that has not streamed since it started does not say where its WAL ends, only how much of that it has applied.
      *
-     * <p>Who streams comes first: where a primary's WAL ends is not from before that ({@code Acknowledgements} rests on it).
+     * <p>Who streams comes first: where a primary's WAL ends is not from before that ({@code Acknowledgements} rests on it). Likewise the replay
+     * position is read before the WAL receiver's row, so that it exceeds {@code latest_end_lsn} only if the upstream has less WAL.
      */
     private static final String PREPARE = """
             DEALLOCATE ALL;
@@ -55,7 +56,7 @@ final class Look {
                    CASE WHEN NOT r.standby THEN pg_current_wal_flush_lsn()
                    WHEN pg_last_wal_receive_lsn() IS NOT NULL
                    THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) END AS position,
-                   CASE WHEN r.standby THEN pg_last_wal_replay_lsn() END AS replayed,
+                   CASE WHEN r.standby THEN r.replayed END AS replayed,
                    w.status, w.sender_host, w.flushed_lsn, w.latest_end_lsn,
                    CASE WHEN r.standby THEN pg_is_wal_replay_paused() END AS paused,
                    CASE WHEN r.standby THEN
@@ -81,7 +82,8 @@ final class Look {
                     WHERE NOT r.standby AND n NOT IN (SELECT slot_name FROM pg_get_replication_slots() WHERE active)) AS awaited,
                    $TLS AS tls,
                    pg_conf_load_time()::text AS loaded_at
-            FROM (SELECT pg_is_in_recovery() AS standby) r LEFT JOIN pg_stat_wal_receiver w ON true
+            FROM (SELECT pg_is_in_recovery() AS standby, pg_last_wal_replay_lsn() AS replayed) r
+            LEFT JOIN pg_stat_wal_receiver w ON true
             """.replace("$TLS", ServerTls.LOADED);
 
     private static final String QUERY = "EXECUTE matriarch_standbys; EXECUTE matriarch_status";

@@ -201,6 +201,32 @@ class StreamingIT {
     }
 
     @Test
+    void aStandbyPastTheForkStreamsButHasReplayedMoreThanItsUpstreamOffers() {
+        try (var herd = Herd.streaming(3)) {
+            var standby = herd.member(3);
+            var promoted = herd.member(2);
+            herd.member(1).execute("CREATE TABLE t AS SELECT generate_series(1, 100000)");
+            herd.awaitStreaming(2, 1);
+            Herd.assertDone(promoted.server().promote(Duration.ofSeconds(10)));
+            Herd.assertDone(promoted.server().converge());
+            herd.member(1).execute("CREATE TABLE late ()");
+            Eventually.within(
+                    Herd.LIMIT,
+                    () -> standby.query("SELECT count(to_regclass('late'))").equals("1"));
+            Herd.assertDone(standby.server().follow(promoted.asUpstream()));
+
+            Eventually.asserting(Herd.LIMIT, () -> {
+                var report = standby.report();
+                assertThat(report.upstream().orElseThrow().streaming()).isTrue();
+                assertThat(report.replay().flatMap(PostgresReport.Replay::upstreamEnd))
+                        .hasValueSatisfying(end ->
+                                assertThat(end).isLessThan(report.replayed().orElseThrow()));
+            });
+            assertThat(standby.server().fitFor(promoted.asUpstream())).isInstanceOf(Fit.Diverged.class);
+        }
+    }
+
+    @Test
     void aDivergedLeaderIsRewoundAndItsTailIsKept() throws IOException {
         try (var herd = Herd.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a text)", "CHECKPOINT");
