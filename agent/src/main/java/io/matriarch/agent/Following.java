@@ -7,7 +7,6 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Follow;
 import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.SharedWal;
@@ -286,20 +285,11 @@ final class Following {
         return turn.isToLead();
     }
 
-    /**
-     * Late WAL from the former primary can take a standby past the fork after its comparison. Its WAL receiver then streams the end of the old
-     * timeline again and again, which does not count.
-     */
     static boolean isStreamingFrom(Turn turn, Upstream leader) {
-        var offered = turn.server.seen().replay().flatMap(PostgresReport.Replay::upstreamEnd);
-        var replayed = turn.server.seen().replayed();
-        if (offered.isPresent() && replayed.isPresent() && !offered.get().isAtLeast(replayed.get())) {
-            return false;
-        }
         return turn.server
                 .seen()
                 .upstream()
-                .filter(up -> up.streaming())
+                .filter(_ -> ServerNews.streams(turn.server.seen()))
                 .filter(up -> up.address().isEmpty() || up.address().get().equals(leader.address()))
                 .isPresent();
     }

@@ -180,8 +180,17 @@ final class ServerNews {
                 .collect(Collectors.toSet());
     }
 
-    private static boolean streams(PostgresReport report) {
-        return report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
+    /**
+     * Late WAL from the former primary can take a standby past the fork after its comparison. Its WAL receiver then streams the end of the old
+     * timeline again and again, which does not count.
+     */
+    static boolean streams(PostgresReport report) {
+        var offered = report.replay().flatMap(PostgresReport.Replay::upstreamEnd);
+        var replayed = report.replayed();
+        var isAhead =
+                offered.isPresent() && replayed.isPresent() && !offered.get().isAtLeast(replayed.get());
+        return !isAhead
+                && report.upstream().filter(PostgresReport.Upstream::streaming).isPresent();
     }
 
     /** It may have been told of another and still stream from the one before. */

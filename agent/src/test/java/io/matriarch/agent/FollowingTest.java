@@ -396,7 +396,10 @@ class FollowingTest {
         assertThat(world.works()).doesNotContain("Stop");
 
         world.replay = Optional.of(new PostgresReport.Replay(false, Optional.of(fork)));
-        world.runs(Duration.ofSeconds(10));
+        for (var second = 0; second < 10; second++) {
+            world.streams = second % 2 == 0;
+            world.runs(Duration.ofSeconds(1));
+        }
         assertThat(world.works()).containsSubsequence("Stop", "Rewind", "StartStandby");
     }
 

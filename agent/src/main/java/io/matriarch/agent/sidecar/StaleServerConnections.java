@@ -68,7 +68,7 @@ final class StaleServerConnections {
         }
         LOG.warn("closing PgBouncer's connections of {} to the former primary, which is unreachable", affected);
         while (sinceReload().compareTo(QUEUE_GRACE) < 0
-                && hasWaitedLongerThan(sinceReload(), console.ask("SHOW POOLS"))) {
+                && mayHaveWaitedLongerThan(sinceReload(), console.ask("SHOW POOLS"))) {
             pause();
         }
         try (var _ = console.restorerOf(CHANGED_SETTINGS)) {
@@ -103,12 +103,13 @@ final class StaleServerConnections {
         }
     }
 
-    /** Whether a client has, by the rows of {@code SHOW POOLS}. */
-    static boolean hasWaitedLongerThan(Duration time, List<SortedMap<String, String>> pools) {
+    /** By the rows of {@code SHOW POOLS}, which give a client that waits in its login a {@code maxwait} of 0. */
+    static boolean mayHaveWaitedLongerThan(Duration time, List<SortedMap<String, String>> pools) {
         return pools.stream()
+                .filter(pool -> !"0".equals(pool.get("cl_waiting")))
                 .map(pool -> Duration.ofSeconds(Long.parseLong(pool.getOrDefault("maxwait", "0")))
                         .plus(Long.parseLong(pool.getOrDefault("maxwait_us", "0")), ChronoUnit.MICROS))
-                .anyMatch(longest -> longest.compareTo(time) > 0);
+                .anyMatch(longest -> longest.isZero() || longest.compareTo(time) > 0);
     }
 
     /**

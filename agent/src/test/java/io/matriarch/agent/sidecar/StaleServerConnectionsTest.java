@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StaleServerConnectionsTest {
 
@@ -29,13 +31,13 @@ final class StaleServerConnectionsTest {
         assertThat(probed).containsExactly(new InetSocketAddress("10.0.0.1", 6433));
     }
 
-    @Test
-    void findsClientsThatHaveWaitedSinceBeforeTheReload() {
-        var pools = List.<SortedMap<String, String>>of(new TreeMap<>(Map.of("maxwait", "1", "maxwait_us", "200000")));
-        assertThat(StaleServerConnections.hasWaitedLongerThan(Duration.ofMillis(1199), pools))
-                .isTrue();
-        assertThat(StaleServerConnections.hasWaitedLongerThan(Duration.ofMillis(1200), pools))
-                .isFalse();
+    @ParameterizedTest
+    @CsvSource({"1, 1, 200001, true", "1, 1, 200000, false", "1, 0, 0, true", "0, 0, 0, false"})
+    void findsClientsThatMayHaveWaitedSinceBeforeTheReload(
+            String waiting, String seconds, String micros, boolean found) {
+        var pool = new TreeMap<>(Map.of("cl_waiting", waiting, "maxwait", seconds, "maxwait_us", micros));
+        assertThat(StaleServerConnections.mayHaveWaitedLongerThan(Duration.ofMillis(1200), List.of(pool)))
+                .isEqualTo(found);
     }
 
     @Test
