@@ -50,7 +50,7 @@ wait_for() { # SECONDS COMMAND...: until the command succeeds
 processes() { # of host I whose command line matches the extended regular expression
     local pid
     for pid in $(ip netns pids "$(namespace "$1")"); do
-        tr '\0' ' ' <"/proc/$pid/cmdline" 2>/dev/null | grep -qE "$2" && echo "$pid"
+        tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline" | grep -qE "$2" && echo "$pid"
     done
     return 0
 }
