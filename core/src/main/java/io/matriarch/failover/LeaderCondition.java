@@ -69,8 +69,7 @@ public sealed interface LeaderCondition {
     static LeaderCondition of(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         var node = seen.node(leader.instance());
         return switch (node.contact()) {
-            case Contact.Detached gone ->
-                whenDetached(gone, node, isCutOff(state, leader, seen, timings, now), seen, timings, now);
+            case Contact.Detached gone -> whenDetached(gone, node, seen, timings, now);
             case Contact.Attached here when isStillLooking(here, node, timings, now) -> new Working();
             case Contact.Attached _
             when isSilentAndRefusing(state, leader, seen, timings, now) ->
@@ -81,15 +80,6 @@ public sealed interface LeaderCondition {
                         .orElseGet(() -> new Unreachable(
                                 Duration.between(node.reportedAt().orElse(here.since()), now), true));
         };
-    }
-
-    /** It can acknowledge no commit whatever its agent would say, so a new decider gives that agent no extra time. */
-    private static boolean isCutOff(
-            ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
-        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
-        return state.settings().rpoBytes() == 0
-                && standbys.isDeserted()
-                && !standbys.isProbedAs(HostProbe.Result.REFUSED);
     }
 
     /** An agent that has just attached has not said anything yet, or has not seen its server yet: the last report is old. */
@@ -117,10 +107,9 @@ public sealed interface LeaderCondition {
     }
 
     private static LeaderCondition whenDetached(
-            Contact.Detached gone, NodeView node, boolean isCutOff, Observations seen, Timings timings, Instant now) {
+            Contact.Detached gone, NodeView node, Observations seen, Timings timings, Instant now) {
         var silence = Duration.between(node.reportedAt().orElse(gone.since()), now);
-        var patience =
-                node.report().isPresent() || isCutOff ? timings.silence() : untilHeardAtAll(gone, seen, timings, now);
+        var patience = node.report().isPresent() ? timings.silence() : untilHeardAtAll(gone, seen, timings, now);
         return silence.compareTo(patience) < 0 ? new Well() : new Unreachable(silence, gone.hostAnswers());
     }
 
