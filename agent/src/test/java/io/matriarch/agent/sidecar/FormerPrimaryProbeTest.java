@@ -16,7 +16,7 @@ final class FormerPrimaryProbeTest {
 
     @Test
     void reusesOnlyAFailedHandshakeAndOnlyForAWhile() throws Exception {
-        try (var server = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
+        try (var server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             var other = (InetSocketAddress) server.getLocalSocketAddress();
             var address = new InetSocketAddress("127.0.0.2", server.getLocalPort());
             try (var host = new LosableHost(address, other)) {
