@@ -27,12 +27,22 @@ use_cache() { # FILE JAR
     options+=(-XX:AOTCache="$1" -Xlog:aot=off -Xlog:cds=off)
 }
 
+# Adds to the caller's options. On up to two cores the optimizing compiler would take one of them from the first failovers.
+choose_compiler() {
+    [[ ! "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ Tiered|CompilationMode|CodeCache|CodeHeap ]] || return 0
+    [ "$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc)" -le 2 ] || return 0
+    options+=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m)
+}
+
 # Replaces this shell with the JVM. The AOT cache is optional.
 launch() { # JAVA JAR AOT_CACHE ARGUMENT...
     local java=$1 jar=$2 cache=$3 options=("${COMMON_OPTIONS[@]}") huge=/sys/kernel/mm/transparent_hugepage/enabled
     shift 3
     case "${1:-}" in
-        server) use_cache "${cache%.aot}-server.aot" "$jar" ;;
+        server)
+            use_cache "${cache%.aot}-server.aot" "$jar"
+            choose_compiler
+            ;;
         demo | agent) ;;
         simulate)
             # Its threads share nothing and each has a small working set, so a concurrent collector only costs time.

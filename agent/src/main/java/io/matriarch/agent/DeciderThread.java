@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,11 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
 
     private boolean warm;
 
+    /** While an orchestrator decides, the newest report waits here for the loop's next step. */
+    private final AtomicReference<Optional<OwnView>> undelivered = new AtomicReference<>(Optional.empty());
+
+    private volatile boolean orchestrated;
+
     DeciderThread(AgentConfig config, EtcdCaller etcd, Ticker ticker, InstantSource clock, Consumer<Input> inputs) {
         this.config = config;
         this.etcd = etcd;
@@ -51,7 +57,14 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     }
 
     void reported(OwnView own) {
-        execute(() -> {
+        undelivered.set(Optional.of(own));
+        if (!orchestrated) {
+            execute(this::deliver);
+        }
+    }
+
+    private void deliver() {
+        undelivered.getAndSet(Optional.empty()).ifPresent(own -> {
             if (loop.isEmpty()) {
                 loop = Optional.of(new DeciderLoop(this, config, ticker.nanos() ^ clock.millis()));
             }
@@ -96,7 +109,11 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     /** After a bug the next report starts a new loop; the agent and PostgreSQL go on. */
     private void run(Runnable step) {
         try {
+            deliver();
             step.run();
+            orchestrated = loop.filter(DeciderLoop::isOrchestrated).isPresent();
+            // A report that came during the step has seen the previous value.
+            deliver();
         } catch (RuntimeException bug) {
             LOG.error("internal error while deciding without an orchestrator", bug);
             end();
@@ -104,6 +121,7 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
     }
 
     private void end() {
+        orchestrated = false;
         var ended = loop;
         loop = Optional.empty();
         ended.ifPresent(DeciderLoop::close);

@@ -240,6 +240,8 @@ final class AgentHost {
                 "-Xss512k",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                // Otherwise each 7 MB of compiled code cause a full collection, and a first failover compiles most.
+                "-XX:SweeperThreshold=100",
                 classData(java),
                 "-XX:+UseCompactObjectHeaders",
                 // An archive that is not relocated stays a clean mapping: only the pages in use are resident.

@@ -35,6 +35,10 @@ public final class OrchestratorProcess {
                 "-XX:-OmitStackTraceInFastThrow",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
+        if (Runtime.getRuntime().availableProcessors() <= 2) {
+            // As in scripts/launch.sh.
+            command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
+        }
         command.addAll(cacheOptions(jar));
         command.addAll(List.of("-jar", jar.toString()));
         command.addAll(List.of("server", "--config", workplace.configuration().toString()));

@@ -81,6 +81,11 @@ public final class DeciderLoop {
         }
     }
 
+    /** While this is true, a report after the first causes nothing and only replaces the last one. */
+    public boolean isOrchestrated() {
+        return orchestrated;
+    }
+
     /** Gives the key up, if it is held. */
     public void close() {
         closed = true;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -58,6 +59,7 @@ public final class LogShipper implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name(LOGS).unstarted(this::run);
     private volatile Optional<AgentConfig> config = Optional.empty();
     private Optional<String> refusal = Optional.empty();
+    private final Semaphore reconfigured = new Semaphore(0);
     private Duration lastPause = BETWEEN_LOOKS;
 
     private LogShipper(Path instance, InstantSource clock, Pause pause, Troubles troubles) {
@@ -82,19 +84,30 @@ public final class LogShipper implements AutoCloseable {
 
     /** From now on it is so; returns at once. */
     public void consider(AgentConfig now) {
+        var before = config;
         config = Optional.of(now);
+        if (!config.equals(before)) {
+            reconfigured.release();
+        }
     }
 
     private void run() {
         try {
             while (true) {
+                reconfigured.drainPermits();
+                Optional<Duration> next;
                 round.lockInterruptibly();
                 try {
-                    lastPause = round();
+                    next = round();
                 } finally {
                     round.unlock();
                 }
-                pause.pause(lastPause);
+                lastPause = next.orElse(BETWEEN_LOOKS);
+                if (next.isPresent()) {
+                    pause.pause(lastPause);
+                } else {
+                    reconfigured.acquire();
+                }
             }
         } catch (InterruptedException closed) {
             metrics.close();
@@ -102,11 +115,11 @@ public final class LogShipper implements AutoCloseable {
         }
     }
 
-    /** Returns how long to wait before the next one. */
-    private Duration round() {
+    /** Returns how long to wait before the next one; empty if this configuration leaves nothing to do. */
+    private Optional<Duration> round() {
         var now = config;
         if (now.isEmpty()) {
-            return BETWEEN_LOOKS;
+            return Optional.empty();
         }
         var around = now.get().settings().around();
         var closed = metrics.open(now.get().address(), around.logsPort());
@@ -115,9 +128,9 @@ public final class LogShipper implements AutoCloseable {
         troubles.tell(METRICS, closed.filter(_ -> around.logs().isPresent()));
         if (around.logs().isEmpty()) {
             troubles.tell(LOGS, Optional.empty());
-            return BETWEEN_LOOKS;
+            return closed.map(_ -> BETWEEN_LOOKS);
         }
-        return round(now.get(), around.logs().get());
+        return Optional.of(round(now.get(), around.logs().get()));
     }
 
     private SortedMap<String, Long> sizes() {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Waits for the exit of a process that need not be a child. From Linux 5.3 on the kernel tells of it; otherwise {@code /proc} is polled. */
-final class ProcessExit {
+public final class ProcessExit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessExit.class);
 
@@ -28,7 +28,7 @@ final class ProcessExit {
     private ProcessExit() {}
 
     /** Runs {@code then} on a thread of its own once the process has exited. */
-    static void watch(Processes.Stat process, Waiting waiting, Duration pollInterval, Runnable then) {
+    public static void watch(Processes.Stat process, Waiting waiting, Duration pollInterval, Runnable then) {
         // A native call would block the carrier of a virtual thread.
         Thread.ofPlatform().name("process-exit").daemon().start(() -> {
             awaitByKernel(process);

@@ -2,6 +2,7 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
+import io.matriarch.agent.postgres.ProcessExit;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
@@ -108,6 +109,16 @@ final class SidecarProcess {
 
     boolean isAlive() {
         return process.filter(Processes::isAlive).isPresent();
+    }
+
+    /** Runs {@code then} when the current process exits. False if there is none, or the host has no thread to spare. */
+    boolean watchExit(Runnable then) {
+        try {
+            process.ifPresent(running -> ProcessExit.watch(running, waiting, Upkeep.RETRY, then));
+            return process.isPresent();
+        } catch (OutOfMemoryError noThread) {
+            return false;
+        }
     }
 
     /**
@@ -221,10 +232,14 @@ final class SidecarProcess {
         return true;
     }
 
-    /** See {@link FormerWorkers#disconnectFromLostHosts}. A master with one child has no former workers. */
+    boolean mayHaveFormerWorkers(Sidecar sidecar) {
+        return sidecar.reload() instanceof Reload.Dialogue
+                && process.filter(Processes::hasOneChild).isEmpty();
+    }
+
+    /** See {@link FormerWorkers#disconnectFromLostHosts}. */
     void disconnectFromLostHosts(Sidecar sidecar) throws IOException {
-        if (sidecar.reload() instanceof Reload.Dialogue dialogue
-                && process.filter(Processes::hasOneChild).isEmpty()) {
+        if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
             new FormerWorkers(home.resolve(dialogue.master())).disconnectFromLostHosts(home.resolve(dialogue.socket()));
         }
     }

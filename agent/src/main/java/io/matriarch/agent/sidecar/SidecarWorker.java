@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,11 +18,10 @@ import org.slf4j.LoggerFactory;
 final class SidecarWorker implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SidecarWorker.class);
-    private static final long LOOK_MILLIS = 1_000;
     /** One that has just been started does not listen yet. */
-    private static final long LISTENS_MILLIS = 50;
+    private static final Duration LISTENS = Duration.ofMillis(50);
 
-    private static final Duration BETWEEN_PORT_CHECKS = Duration.ofSeconds(5);
+    private static final Duration BETWEEN_PORT_CHECKS = Upkeep.BETWEEN_PROBES.multipliedBy(2);
 
     private final String name;
     private final SidecarProcess process;
@@ -29,18 +29,21 @@ final class SidecarWorker implements Runnable {
     private final Ticker ticker;
     private final Troubles troubles;
     private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
+    private final Semaphore wakeups = new Semaphore(0);
     private Optional<Sidecar> wanted = Optional.empty();
     private volatile Upkeep upkeep;
     private volatile boolean suspended;
     private long portsCheckedNanos;
     private long probedNanos;
+    private boolean exitIsWatched;
+    private boolean mayHaveFormerWorkers;
 
     SidecarWorker(String name, SidecarProcess process, SidecarPorts ports, Ticker ticker, Troubles troubles) {
         this.name = name;
         this.process = process;
         this.ports = ports;
         this.portsCheckedNanos = ticker.nanos();
-        this.probedNanos = ticker.nanos();
+        this.probedNanos = Upkeep.probeTime(ticker.nanos());
         this.ticker = ticker;
         this.troubles = troubles;
         this.upkeep = Upkeep.begun(ticker.nanos());
@@ -49,6 +52,7 @@ final class SidecarWorker implements Runnable {
     /** From now on it shall be so; empty to have it stopped. */
     void want(Optional<Sidecar> sidecar) {
         wishes.add(sidecar);
+        wakeups.release();
     }
 
     /** While it is suspended it starts, stops and reloads nothing. */
@@ -62,6 +66,7 @@ final class SidecarWorker implements Runnable {
         try {
             wanted = newest(wishes.take());
             var found = process.adopt();
+            exitIsWatched = process.watchExit(wakeups::release);
             wanted.filter(sidecar -> found.filter(sidecar.fingerprint()::equals).isPresent())
                     .ifPresent(sidecar -> upkeep = upkeep.running(sidecar.untold(), ticker.nanos()));
             while (true) {
@@ -70,14 +75,25 @@ final class SidecarWorker implements Runnable {
                 }
                 troubles.tell(name, upkeep.trouble());
                 reportSharedPort();
-                var wish = wishes.poll(isToBeTold() ? LISTENS_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
-                if (wish != null) {
-                    wanted = newest(wish);
+                if (wakeups.tryAcquire(pauseNanos(), TimeUnit.NANOSECONDS)) {
+                    wakeups.drainPermits();
                 }
+                wanted = newest(wanted);
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private long pauseNanos() {
+        if (isToBeTold()) {
+            return LISTENS.toNanos();
+        }
+        var now = ticker.nanos();
+        var needsPolling = wanted.isPresent() && (!exitIsWatched || mayHaveFormerWorkers);
+        return needsPolling || !upkeep.isSettled(wanted)
+                ? Upkeep.RETRY.toNanos()
+                : Upkeep.probeTime(now) + Upkeep.BETWEEN_PROBES.toNanos() - now;
     }
 
     /** The same for all sidecars, so that they share one reading of {@link RecentSockets}. */
@@ -128,12 +144,16 @@ final class SidecarWorker implements Runnable {
         } catch (IOException failure) {
             upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }
+        mayHaveFormerWorkers =
+                upkeep.taken().filter(process::mayHaveFormerWorkers).isPresent();
         if (move == Move.NOTHING && alive) {
             if (upkeep.isProbeDue(ticker.nanos() - probedNanos)) {
-                probedNanos = ticker.nanos();
+                probedNanos = Upkeep.probeTime(ticker.nanos());
                 probe();
             }
-            upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::disconnectFromLostHosts);
+            upkeep.taken()
+                    .filter(_ -> mayHaveFormerWorkers && upkeep.silences() == 0)
+                    .ifPresent(this::disconnectFromLostHosts);
         }
     }
 
@@ -173,7 +193,7 @@ final class SidecarWorker implements Runnable {
                 process.stop();
                 upkeep = upkeep.stopped(ticker.nanos());
                 if (wanted.isPresent()) {
-                    wishes.add(wanted);
+                    wakeups.release();
                 }
             }
         }
@@ -186,7 +206,9 @@ final class SidecarWorker implements Runnable {
                     ticker.nanos());
         } else if (hasFreePorts(sidecar) && isAccepted(sidecar)) {
             LOG.info("starting {}", name);
+            exitIsWatched = false;
             process.start(sidecar);
+            exitIsWatched = process.watchExit(wakeups::release);
             upkeep = upkeep.running(sidecar.untold(), ticker.nanos());
         }
     }

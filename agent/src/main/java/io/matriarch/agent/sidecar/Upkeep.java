@@ -23,13 +23,17 @@ record Upkeep(
         int silences,
         Optional<String> trouble) {
 
+    /** Between two steps while something is wrong or pending. */
+    static final Duration RETRY = Duration.ofSeconds(1);
+
+    static final Duration BETWEEN_PROBES = Duration.ofSeconds(3);
+
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final int MOST_DOUBLINGS = 5;
     /** Having run for so long makes up for all failures before. */
     private static final Duration WELL = Duration.ofMinutes(1);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(3);
     private static final int MOST_SILENCES = 3;
 
     /** What to do about a sidecar. */
@@ -75,6 +79,16 @@ record Upkeep(
     /** In every round while something is wrong. */
     boolean isProbeDue(long sinceProbeNanos) {
         return silences > 0 || trouble.isPresent() || sinceProbeNanos >= BETWEEN_PROBES.toNanos();
+    }
+
+    /** Whether only a probe, an exit or another wish can lead to a move. */
+    boolean isSettled(Optional<Sidecar> wanted) {
+        return taken.equals(wanted) && silences == 0 && trouble.isEmpty();
+    }
+
+    /** The latest moment at which probes were due. It is the same for all sidecars, so they wake the agent once. */
+    static long probeTime(long nowNanos) {
+        return nowNanos - Math.floorMod(nowNanos, BETWEEN_PROBES.toNanos());
     }
 
     /** It runs with this configuration: started just now, or found so. */

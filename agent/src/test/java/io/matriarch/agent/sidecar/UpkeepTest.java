@@ -123,6 +123,24 @@ class UpkeepTest {
     }
 
     @Test
+    void isSettledOnlyWhileTheWantedConfigurationRunsAndAnswers() {
+        var running = Upkeep.begun(0).running(first, 0);
+        assertThat(running.isSettled(Optional.of(first))).isTrue();
+        assertThat(running.isSettled(Optional.of(second))).isFalse();
+        assertThat(running.isSettled(Optional.empty())).isFalse();
+        assertThat(running.silent(first).isSettled(Optional.of(first))).isFalse();
+        assertThat(running.failed("exited", 0).running(first, 0).isSettled(Optional.of(first)))
+                .isFalse();
+    }
+
+    @Test
+    void sharesProbeTimesAlsoOnANegativeClock() {
+        assertThat(Upkeep.probeTime(3 * SECOND)).isEqualTo(3 * SECOND);
+        assertThat(Upkeep.probeTime(6 * SECOND - 1)).isEqualTo(3 * SECOND);
+        assertThat(Upkeep.probeTime(-1)).isEqualTo(-3 * SECOND);
+    }
+
+    @Test
     void repeatsAFailedProbeWithoutWaitingForTheNext() {
         var running = Upkeep.begun(0).running(first, 0);
         assertThat(running.isProbeDue(2 * SECOND)).isFalse();
