@@ -48,12 +48,13 @@ def options() -> argparse.Namespace:
     )
     add = parser.add_argument
     add("--clusters", type=at_least(1), default=5, metavar="N", help="samples of each figure (default 5)")
+    add("--settle", type=at_least(0), default=SETTLE_S, metavar="SECONDS", help="before the first fault (default 15)")
     add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
     add("--out", type=Path, default=HOME / "target" / "cold.json", metavar="FILE", help="all samples as JSON")
     return parser.parse_args()
 
 
-def measure(hosts: Hosts) -> list[Outcome]:
+def measure(hosts: Hosts, settle_s: int = SETTLE_S) -> list[Outcome]:
     def ready() -> bool:
         return hosts.cluster("ready", check=False).returncode == 0
 
@@ -62,8 +63,8 @@ def measure(hosts: Hosts) -> list[Outcome]:
     outcomes = []
     with closing(Monitor(hosts)) as monitor:
         trials = Trials(hosts, monitor, FAILOVER_TIMEOUT_S, REJOIN_TIMEOUT_S, ready)
-        for fault, runs in ((FAULTS["postmaster"], CRASHES), (BOTH, 1)):
-            time.sleep(SETTLE_S)
+        for fault, runs, pause_s in ((FAULTS["postmaster"], CRASHES, settle_s), (BOTH, 1, SETTLE_S)):
+            time.sleep(pause_s)
             for _ in range(runs):
                 outcomes.append(trials.run(fault, lead_in_s=random.uniform(2, 3)))
                 say(f"{fault.title}: {outcomes[-1].sentence()}")
@@ -90,7 +91,7 @@ def main() -> int:
         with session(asked.product.resolve()) as hosts:
             described = hosts.describe(asked.product)
             for _ in range(asked.clusters):
-                clusters.append(measure(hosts))
+                clusters.append(measure(hosts, asked.settle))
                 asked.out.write_text(json.dumps(described | {"clusters": clusters}, indent=2, default=asdict) + "\n")
     except KeyboardInterrupt:
         return 130
