@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.internal.ProcessExit;
 import io.matriarch.runtime.Deadline;
 import java.io.File;
 import java.io.IOException;

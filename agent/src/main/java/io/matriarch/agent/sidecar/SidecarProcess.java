@@ -2,9 +2,9 @@ package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.Commands;
 import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.postgres.ProcessExit;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
+import io.matriarch.agent.postgres.internal.ProcessExit;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
 import java.io.ByteArrayOutputStream;

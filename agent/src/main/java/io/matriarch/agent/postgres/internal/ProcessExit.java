@@ -1,9 +1,11 @@
-package io.matriarch.agent.postgres;
+package io.matriarch.agent.postgres.internal;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.matriarch.agent.postgres.Processes;
+import io.matriarch.agent.postgres.Waiting;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -33,7 +35,10 @@ public final class ProcessExit {
         Thread.ofPlatform().name("process-exit").daemon().start(() -> {
             awaitByKernel(process);
             while (Processes.isAlive(process)) {
-                waiting.sleep(pollInterval);
+                waiting.until(
+                        waiting.deadline(Duration.ofMillis(POLL_MILLIS)),
+                        pollInterval,
+                        () -> !Processes.isAlive(process));
             }
             then.run();
         });
