@@ -248,6 +248,7 @@ final class AgentHost {
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:ArchiveRelocationMode=0",
                 "-XX:TrimNativeHeapInterval=60000",
+                "-XX:AsyncDeflationInterval=10000",
                 "-XX:-UsePerfData",
                 "-XX:+ExitOnOutOfMemoryError",
                 "--enable-native-access=ALL-UNNAMED",

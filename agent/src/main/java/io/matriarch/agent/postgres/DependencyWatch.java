@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,11 +17,16 @@ final class DependencyWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DependencyWatch.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final int ROUNDS_PER_LAYOUT_CHECK = 2;
+    private static final int ROUNDS_PER_STANDBY_CHECK = 4;
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** @param report hears the problems of a subject after each check */
+    /**
+     * @param repairs whether the catalog can be repaired here; a standby only warns, and checks less often
+     * @param report hears the problems of a subject after each check
+     */
     void start(
+            BooleanSupplier repairs,
             Supplier<List<String>> catalog,
             Supplier<List<String>> layout,
             BiConsumer<String, Optional<String>> report) {
@@ -28,7 +34,9 @@ final class DependencyWatch implements AutoCloseable {
         Thread.ofPlatform().daemon().name("dependencies").start(() -> {
             try {
                 for (var round = 0L; !closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS); round++) {
-                    check("access to PostgreSQL", catalog, report);
+                    if (round % ROUNDS_PER_STANDBY_CHECK == 0 || repairs.getAsBoolean()) {
+                        check("access to PostgreSQL", catalog, report);
+                    }
                     if (round % ROUNDS_PER_LAYOUT_CHECK == 0) {
                         check("the storage layout", layout, report);
                     }

@@ -192,7 +192,7 @@ public final class LocalPostgres implements PostgresServer {
 
     /** From now on repairs what Matriarch relies on, and reports by subject what it cannot repair. */
     public void watchDependencies(BiConsumer<String, Optional<String>> report) {
-        watch.start(this::checkCatalog, this::checkLayout, report);
+        watch.start(() -> !installation.isStandby(), this::checkCatalog, this::checkLayout, report);
     }
 
     List<String> checkCatalog() {

@@ -1,15 +1,18 @@
 package io.matriarch.agent.rest;
 
 import com.sun.net.httpserver.Headers;
+import io.matriarch.service.ServiceMembers;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * A check that fails on a server which HAProxy does not use tells it nothing. With {@code Prefer: wait=SECONDS} its answer is held until the
- * instance becomes the leader, or for that long. A check that begins while the server is up is never held, because it has to notice a lost host.
+ * With {@code Prefer: wait=SECONDS}, an answer that tells HAProxy nothing new is held until the instance's role changes, or for that long.
+ * A held check notices a lost host late, so that of a server which is up is held only while its service is {@link ServiceUse idle}.
  */
 final class HeldCheck {
 
@@ -18,15 +21,33 @@ final class HeldCheck {
     /** {@code NOLB} gets no new sessions, but has to notice a lost host for those that it has. A count after it means that a check has failed. */
     private static final Pattern UNUSED = Pattern.compile("^DOWN|^NOLB;.* scur=0/");
 
+    /** The checks whose answer changes only with what {@link RoleChanges} compares. */
+    private static final List<String> OF_ROLES = Stream.concat(
+                    ServiceMembers.ASKS_WHO_LEADS.stream(),
+                    Stream.of(
+                            ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER,
+                            "/replica",
+                            "/read-only",
+                            ServiceMembers.POOLED + "/replica",
+                            ServiceMembers.POOLED + "/read-only"))
+            .toList();
+
     private static final long LONGEST_SECONDS = 10;
 
-    private HeldCheck() {}
+    private final RoleChanges changes;
+    private final ServiceUse use;
 
-    static Answer answer(Headers request, LeaderChanges changes, Supplier<Answer> current) {
+    HeldCheck(RoleChanges changes, ServiceUse use) {
+        this.changes = changes;
+        this.use = use;
+    }
+
+    /** @param target the request's path and query */
+    Answer answer(String target, Headers request, Supplier<Answer> current) {
         var change = changes.next();
         var answer = current.get();
-        var seconds = secondsToHold(request);
-        if (answer.status() == Answer.OK || seconds.isEmpty()) {
+        var seconds = secondsToHold(target, request, answer.status() == Answer.OK);
+        if (seconds.isEmpty()) {
             return answer;
         }
         try {
@@ -37,10 +58,20 @@ final class HeldCheck {
         return current.get();
     }
 
-    static Optional<Long> secondsToHold(Headers request) {
-        return Optional.ofNullable(request.getFirst("X-Haproxy-Server-State"))
-                .filter(UNUSED.asPredicate())
-                .map(_ -> request.getFirst("Prefer"))
+    Optional<Long> secondsToHold(String target, Headers request, boolean passes) {
+        var state = request.getFirst("X-Haproxy-Server-State");
+        if (state == null || !OF_ROLES.contains(target)) {
+            return Optional.empty();
+        }
+        // The count leaves out the sessions of workers from before a reload.
+        var oldWorkers = request.getFirst("X-Old-Workers");
+        var hasNoSession = state.contains(" scur=0/0;") && "none".equals(oldWorkers);
+        var isIdle = use.isIdleAfter(target, !hasNoSession);
+        var mayWait = passes
+                ? isIdle && state.startsWith("UP;")
+                : UNUSED.matcher(state).find();
+        return Optional.ofNullable(request.getFirst("Prefer"))
+                .filter(_ -> mayWait && !"maybe".equals(oldWorkers))
                 .map(WAIT::matcher)
                 .filter(Matcher::matches)
                 .map(wait -> Math.min(Long.parseLong(wait.group(1)), LONGEST_SECONDS));

@@ -7,6 +7,7 @@ import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,14 +32,17 @@ public final class RestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
     private static final int NO_CONTENT_LENGTH = -1;
 
+    /** For the answers of held checks to leave, also through the HTTPS relay. HAProxy counts a closed connection as a failure. */
+    private static final Duration LAST_ANSWERS = Duration.ofMillis(50);
+
     private static final Answer DENIED = Answer.text(403, "Access is denied");
     private static final Answer NOT_READY = Answer.text(Answer.UNAVAILABLE, "");
 
     /** The server that {@link RestHandover} has bound for the agent of this process, until that agent has started. */
     private static final AtomicReference<RestServer> BOUND_AHEAD = new AtomicReference<>();
 
-    /** Shared by all servers of the process. In a cluster of three, a standby holds six checks. */
-    private static final Executor THREADS = RoutineThreads.start("rest", 8);
+    /** Shared by all servers of the process. In a cluster of three, a standby holds up to twelve checks. */
+    private static final Executor THREADS = RoutineThreads.start("rest", 14);
 
     private final HttpServer server;
 
@@ -49,7 +54,8 @@ public final class RestServer implements AutoCloseable {
     /** A socket reports the wildcard address in another form. */
     private volatile Optional<InetSocketAddress> requested = Optional.empty();
 
-    private final LeaderChanges leaderChanges = new LeaderChanges();
+    private final RoleChanges roleChanges = new RoleChanges();
+    private volatile Optional<HeldCheck> held = Optional.empty();
     private volatile Function<Question, Answer> answers = _ -> NOT_READY;
     private volatile PreviousAnswers previous = PreviousAnswers.NONE;
     private volatile Function<WriteApi.Call, Answer> writes = _ -> WriteApi.DISABLED;
@@ -108,6 +114,7 @@ public final class RestServer implements AutoCloseable {
         var ahead = Optional.ofNullable(BOUND_AHEAD.get()).filter(rest -> rest.requested.equals(Optional.of(wanted)));
         var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
         rest.snapshots = snapshots;
+        rest.held = Optional.of(new HeldCheck(rest.roleChanges, new ServiceUse(ticker)));
         rest.answers = question -> rest.answer(question, snapshots, inquiry, ticker);
         if (ahead.isPresent()) {
             https.ifPresent(own -> rest.listener.ifPresent(open -> open.continueWith(own)));
@@ -220,9 +227,9 @@ public final class RestServer implements AutoCloseable {
         return this;
     }
 
-    /** Ends the {@link HeldCheck held checks} if the instance has become the leader. */
+    /** Ends the {@link HeldCheck held checks} if the instance's role has changed. */
     void snapshotChanged() {
-        snapshots.get().ifPresent(leaderChanges::consider);
+        snapshots.get().ifPresent(roleChanges::consider);
     }
 
     public int port() {
@@ -244,7 +251,9 @@ public final class RestServer implements AutoCloseable {
     private void respond(HttpExchange exchange, boolean withBody) throws IOException {
         var uri = exchange.getRequestURI();
         var question = new Question(Answers.path(uri), query(uri.getRawQuery()), withBody);
-        var answer = HeldCheck.answer(exchange.getRequestHeaders(), leaderChanges, () -> answers.apply(question));
+        Supplier<Answer> current = () -> answers.apply(question);
+        var answer = held.map(check -> check.answer(uri.toString(), exchange.getRequestHeaders(), current))
+                .orElseGet(current);
         send(exchange, answer, withBody);
     }
 
@@ -308,8 +317,15 @@ public final class RestServer implements AutoCloseable {
 
     @Override
     public void close() {
+        roleChanges.close();
+        if (held.isPresent()) {
+            try {
+                Pause.real().pause(LAST_ANSWERS);
+            } catch (InterruptedException hurried) {
+                Thread.currentThread().interrupt();
+            }
+        }
         listener.ifPresent(HttpsListener::close);
-        leaderChanges.next().countDown();
         server.stop(0);
     }
 }

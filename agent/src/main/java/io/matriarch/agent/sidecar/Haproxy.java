@@ -36,6 +36,10 @@ final class Haproxy {
     private static final String MASTER_SOCKET = "master.sock";
     private static final String STATE_FILE = "servers.state";
     private static final String ROOTS = "root.crt";
+    private static final String WORKERS_MAP = "workers.map";
+
+    /** Holds until the next reload, which reads the map's file again. */
+    static final String NO_OLD_WORKERS = "set map " + WORKERS_MAP + " old none";
 
     /** Checks are many times faster than the bound on an outage, and never busier than this. */
     private static final int CHECKS_WITHIN_RTO = 30;
@@ -77,6 +81,7 @@ final class Haproxy {
         var description = "configuration %08x".formatted((configuration + roots.orElse("")).hashCode());
         files.put("haproxy.cfg", configuration + "\nglobal\n    description " + description + "\n");
         files.put(STATE_FILE, statesAtFirst(situation));
+        files.put(WORKERS_MAP, "old maybe\n");
         return new Sidecar(
                 "haproxy",
                 "haproxy",
@@ -257,15 +262,9 @@ final class Haproxy {
             body("filter trace quiet");
         }
         https(situation).ifPresent(_ -> awaitAgent());
-        var wait = "";
-        if (ServiceMembers.ASKS_WHO_LEADS.contains(service.check())) {
-            // The agent of a server that is down answers when it becomes the leader, or after half of `timeout check`.
-            body("http-check send-state");
-            wait = " hdr Prefer wait="
-                    + Timings.of(config.settings()).tolerance().toSeconds() / 2;
-        }
         body(
-                "http-check send meth OPTIONS uri " + check(service) + wait,
+                "http-check send-state",
+                "http-check send meth OPTIONS uri " + check(service) + holdHeaders(service),
                 "http-check expect status 200",
                 "default-server " + service.options().orElseGet(this::serverOptions));
         if (service.address().isEmpty()) {
@@ -285,6 +284,19 @@ final class Haproxy {
         for (var participant : ServiceMembers.of(service, config.members(), situation.leader())) {
             lines.add("    " + server(service, participant));
         }
+    }
+
+    /**
+     * Let the agent hold an answer that is no news, for half of {@code timeout check}. Without {@code X-Old-Workers} it holds none for a
+     * server that is up: only the checks end the sessions of a lost primary's pooler, and a user's options set a rate of their own.
+     */
+    private String holdHeaders(ServiceSpec service) {
+        var wait = " hdr Prefer wait="
+                + Timings.of(situation.config().settings()).tolerance().toSeconds() / 2;
+        if (service.options().isPresent() || leaderPort(situation, service).isPresent()) {
+            return ServiceMembers.ASKS_WHO_LEADS.contains(service.check()) ? wait : "";
+        }
+        return wait + " hdr X-Old-Workers %[str(old),map(" + WORKERS_MAP + ")]";
     }
 
     /** Present where some member is checked over HTTPS. */

@@ -237,6 +237,18 @@ final class SidecarProcess {
                 && process.filter(Processes::hasOneChild).isEmpty();
     }
 
+    /** Lets HAProxy's checks say that its session counts are complete. Returns false if that has to be tried again. */
+    boolean announceNoFormerWorkers(Sidecar sidecar) {
+        try {
+            if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
+                ask(home.resolve(dialogue.socket()), Haproxy.NO_OLD_WORKERS);
+            }
+            return true;
+        } catch (IOException reportedByTheProbe) {
+            return false;
+        }
+    }
+
     /** See {@link FormerWorkers#disconnectFromLostHosts}. */
     void disconnectFromLostHosts(Sidecar sidecar) throws IOException {
         if (sidecar.reload() instanceof Reload.Dialogue dialogue) {

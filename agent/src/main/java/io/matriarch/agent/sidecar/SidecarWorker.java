@@ -21,7 +21,7 @@ final class SidecarWorker implements Runnable {
     /** One that has just been started does not listen yet. */
     private static final Duration LISTENS = Duration.ofMillis(50);
 
-    private static final Duration BETWEEN_PORT_CHECKS = Upkeep.BETWEEN_PROBES.multipliedBy(2);
+    private static final Duration BETWEEN_PORT_CHECKS = Upkeep.BETWEEN_PROBES.multipliedBy(5);
 
     private final String name;
     private final SidecarProcess process;
@@ -37,6 +37,7 @@ final class SidecarWorker implements Runnable {
     private long probedNanos;
     private boolean exitIsWatched;
     private boolean mayHaveFormerWorkers;
+    private boolean announcedNoFormerWorkers;
 
     SidecarWorker(String name, SidecarProcess process, SidecarPorts ports, Ticker ticker, Troubles troubles) {
         this.name = name;
@@ -146,6 +147,7 @@ final class SidecarWorker implements Runnable {
         }
         mayHaveFormerWorkers =
                 upkeep.taken().filter(process::mayHaveFormerWorkers).isPresent();
+        announcedNoFormerWorkers &= move == Move.NOTHING && !mayHaveFormerWorkers;
         if (move == Move.NOTHING && alive) {
             if (upkeep.isProbeDue(ticker.nanos() - probedNanos)) {
                 probedNanos = Upkeep.probeTime(ticker.nanos());
@@ -154,6 +156,10 @@ final class SidecarWorker implements Runnable {
             upkeep.taken()
                     .filter(_ -> mayHaveFormerWorkers && upkeep.silences() == 0)
                     .ifPresent(this::disconnectFromLostHosts);
+            if (!mayHaveFormerWorkers && !announcedNoFormerWorkers && upkeep.silences() == 0) {
+                announcedNoFormerWorkers =
+                        upkeep.taken().filter(process::announceNoFormerWorkers).isPresent();
+            }
         }
     }
 

@@ -582,6 +582,20 @@ class AnswersTest {
     }
 
     @Test
+    void wakesHeldChecksOnlyForAChangeOfRoleAndHoldsNoneOnceClosed() {
+        var changes = new RoleChanges();
+        changes.consider(replica(true));
+        var held = changes.next();
+        changes.consider(replica(true));
+        assertThat(held.getCount()).isOne();
+
+        changes.close();
+        assertThat(held.getCount()).isZero();
+        changes.consider(leader());
+        assertThat(changes.next().getCount()).isZero();
+    }
+
+    @Test
     void answersOverHttpWithOrWithoutABody() throws Exception {
         try (var server = RestServer.start(
                         InetAddress.getLoopbackAddress(), 0, () -> Optional.of(leader()), NOBODY, () -> NOW);

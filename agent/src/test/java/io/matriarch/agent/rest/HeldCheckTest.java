@@ -3,20 +3,70 @@ package io.matriarch.agent.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HeldCheckTest {
 
+    private long nanos;
+    private final HeldCheck checks = new HeldCheck(new RoleChanges(), new ServiceUse(() -> nanos));
+
     @ParameterizedTest
     @CsvSource({"DOWN,0,true", "NOLB,0,true", "NOLB,1,false", "NOLB,10,false", "NOLB 1/2,0,false", "UP,0,false"})
-    void holdsOnlyAServerThatHasNoSessionAndGetsNone(String state, int sessions, boolean isHeld) {
+    void holdsAFailureOnlyOfAServerThatHasNoSessionAndGetsNone(String state, int sessions, boolean isHeld) {
+        assertThat(holds("/primary", state, sessions + "/20", "none", false)).isEqualTo(isHeld);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/replica,         UP,     0/0, none,  true,  true",
+        "/replica,         UP,     0/0, none,  false, false",
+        "/replica,         UP,     0/1, none,  true,  false",
+        "/replica,         UP,     0/0, maybe, true,  false",
+        "/replica,         UP 1/2, 0/0, none,  true,  false",
+        "/replica,         DOWN,   0/0, none,  true,  false",
+        "/replica,         NOLB,   0/0, none,  true,  false",
+        "/replica?lag=1MB, UP,     0/0, none,  true,  false",
+        "/replica,         DOWN,   0/0, maybe, false, false",
+        "/pooled/replica,  NOLB,   0/0, maybe, false, false",
+        "/sync,            DOWN,   0/0, none,  false, false"
+    })
+    void holdsASuccessOnlyIfItIsNoNewsToAnIdleService(
+            String target, String state, String sessions, String oldWorkers, boolean passes, boolean isHeld) {
+        assertThat(holdsWithoutSessionsAfter(0, target)).isFalse();
+        nanos += Duration.ofSeconds(61).toNanos();
+
+        assertThat(holds(target, state, sessions, oldWorkers, passes)).isEqualTo(isHeld);
+    }
+
+    @Test
+    void oneSessionEndsTheHoldingOfItsServiceForAMinute() {
+        holdsWithoutSessionsAfter(0, "/replica");
+        holdsWithoutSessionsAfter(0, "/read-only");
+        assertThat(holdsWithoutSessionsAfter(61, "/replica")).isTrue();
+
+        holds("/replica", "UP", "0/1", "none", true);
+
+        assertThat(holdsWithoutSessionsAfter(0, "/read-only")).isTrue();
+        assertThat(holdsWithoutSessionsAfter(59, "/replica")).isFalse();
+        assertThat(holdsWithoutSessionsAfter(2, "/replica")).isTrue();
+    }
+
+    private boolean holdsWithoutSessionsAfter(int seconds, String target) {
+        nanos += Duration.ofSeconds(seconds).toNanos();
+        return holds(target, "UP", "0/0", "none", true);
+    }
+
+    private boolean holds(String target, String state, String sessions, String oldWorkers, boolean passes) {
         var request = Headers.of(
                 "Prefer",
                 "wait=3",
+                "X-Old-Workers",
+                oldWorkers,
                 "X-Haproxy-Server-State",
-                "%s; name=pg-test-primary/pg-test-2; weight=100/100; scur=%d/20; qcur=0".formatted(state, sessions));
-
-        assertThat(HeldCheck.secondsToHold(request).isPresent()).isEqualTo(isHeld);
+                "%s; name=pg-test-primary/pg-test-2; weight=100/100; scur=%s; qcur=0".formatted(state, sessions));
+        return checks.secondsToHold(target, request, passes).isPresent();
     }
 }

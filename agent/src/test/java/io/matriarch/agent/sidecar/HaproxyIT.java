@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,14 +84,18 @@ class HaproxyIT {
     }
 
     @Test
-    void tellsTheAgentWhenItsServerIsDownAndHowLongTheAnswerMayTake(@TempDir Path directory) throws Exception {
+    void tellsTheAgentWhatItNeedsToHoldAnAnswer(@TempDir Path directory) throws Exception {
         var situation = situation(directory);
         var status = new AtomicInteger(200);
         var checks = new ConcurrentSkipListSet<String>();
         var agent = HttpServer.create(
                 new InetSocketAddress(ADDRESS, situation.config().settings().restPort()), 0);
+        var oldWorkers = new AtomicReference<String>();
         agent.createContext("/", exchange -> {
             var headers = exchange.getRequestHeaders();
+            if (headers.getFirst("X-Haproxy-Server-State").contains(" scur=0/0;")) {
+                oldWorkers.set(headers.getFirst("X-Old-Workers"));
+            }
             checks.add(
                     headers.getFirst("X-Haproxy-Server-State").split(";", -1)[0] + ", " + headers.getFirst("Prefer"));
             exchange.sendResponseHeaders(status.get(), -1);
@@ -108,6 +113,11 @@ class HaproxyIT {
             assertThat(haproxy.prepare(sidecar)).isEmpty();
             haproxy.start(sidecar);
             Eventually.within(TIMEOUT, () -> checks.contains("UP, wait=3"));
+            assertThat(oldWorkers).hasValue("maybe");
+            assertThat(haproxy.announceNoFormerWorkers(sidecar)).isTrue();
+            Eventually.within(TIMEOUT, () -> "none".equals(oldWorkers.get()));
+            assertThat(haproxy.reload(sidecar)).isEmpty();
+            Eventually.within(TIMEOUT, () -> "maybe".equals(oldWorkers.get()));
             checks.clear();
 
             status.set(503);
