@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import net.schmizz.sshj.connection.channel.Channel;
 
 /** Lines to and from an agent. Writing is for one thread, reading for another. */
@@ -23,11 +25,14 @@ final class AgentChannel implements AutoCloseable {
         /** A message. */
         record Said(FromAgent message) implements Inbound {}
 
+        /** Nothing follows it. */
+        sealed interface End extends Inbound {}
+
         /** The agent has hung up, or is not to be understood. */
-        record Ended(String why) implements Inbound {}
+        record Ended(String why) implements End {}
 
         /** The connection under the channel broke. */
-        record Broken(String why) implements Inbound {}
+        record Broken(String why) implements End {}
     }
 
     private static final long WAIT_MILLIS = 100;
@@ -35,8 +40,13 @@ final class AgentChannel implements AutoCloseable {
 
     private final Channel channel;
     private final Executor threads;
+
+    /** Guards the fields below it. */
+    private final Object reading = new Object();
+
     private final byte[] chunk = new byte[CHUNK_BYTES];
     private final ReportDeltas deltas = new ReportDeltas();
+    private ByteArrayOutputStream line = new ByteArrayOutputStream();
     private int position;
     private int limit;
 
@@ -58,17 +68,77 @@ final class AgentChannel implements AutoCloseable {
 
     /** Waits for the next message or the end. An agent that talks faster than we listen is held back by the channel's window. */
     Inbound receive() throws InterruptedException {
-        try {
-            return readLine()
-                    .<Inbound>map(line -> new Inbound.Said(AgentLines.read(line, deltas)))
-                    .orElseGet(() -> new Inbound.Ended("the agent closed the channel"));
-        } catch (IllegalArgumentException | StreamCorruptedException notOurLanguage) {
-            return new Inbound.Ended("the agent sent an invalid message: " + notOurLanguage.getMessage());
-        } catch (IOException broken) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
+        var inbound = next(true).orElseGet(() -> new Inbound.Ended("the agent closed the channel"));
+        if (inbound instanceof Inbound.Broken && Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return inbound;
+    }
+
+    /** Passes all further messages to {@code listener}, which must not wait, and returns how the channel ended. */
+    Inbound.End listen(Consumer<FromAgent> listener) throws InterruptedException {
+        if (channel instanceof UnixSocketChannel socket) {
+            var failure = listenOnConnectionThread(socket, listener);
+            if (failure.isPresent()) {
+                return failure.get();
             }
-            return new Inbound.Broken("the connection broke: " + broken.getMessage());
+        }
+        while (true) {
+            switch (receive()) {
+                case Inbound.Said(var message) -> listener.accept(message);
+                case Inbound.End end -> {
+                    return end;
+                }
+            }
+        }
+    }
+
+    /** Waking a second thread costs more than reading a report. Empty once the input has ended; the rest of it is still to be read. */
+    private Optional<Inbound.End> listenOnConnectionThread(UnixSocketChannel socket, Consumer<FromAgent> listener)
+            throws InterruptedException {
+        var done = new CompletableFuture<Optional<Inbound.End>>();
+        var inputEnded = socket.observe(() -> drain(listener, done));
+        drain(listener, done);
+        try {
+            CompletableFuture.anyOf(done, inputEnded).get();
+            // A drain that is under way may still find a failure.
+            synchronized (reading) {
+                done.complete(Optional.empty());
+            }
+            return done.get();
+        } catch (ExecutionException failed) {
+            throw new IllegalStateException(failed.getCause());
+        }
+    }
+
+    private void drain(Consumer<FromAgent> listener, CompletableFuture<Optional<Inbound.End>> done) {
+        synchronized (reading) {
+            try {
+                while (!done.isDone()) {
+                    switch (next(false).orElse(null)) {
+                        case Inbound.Said(var message) -> listener.accept(message);
+                        case Inbound.End end -> done.complete(Optional.of(end));
+                        case null -> {
+                            return;
+                        }
+                    }
+                }
+            } catch (RuntimeException | Error unexpected) {
+                // sshj would report an exception as a broken connection, and an error not at all.
+                done.completeExceptionally(unexpected);
+            }
+        }
+    }
+
+    private Optional<Inbound> next(boolean waits) {
+        synchronized (reading) {
+            try {
+                return readLine(waits).map(whole -> new Inbound.Said(AgentLines.read(whole, deltas)));
+            } catch (IllegalArgumentException | StreamCorruptedException invalid) {
+                return Optional.of(new Inbound.Ended("the agent sent an invalid message: " + invalid.getMessage()));
+            } catch (IOException broken) {
+                return Optional.of(new Inbound.Broken("the connection broke: " + broken.getMessage()));
+            }
         }
     }
 
@@ -101,12 +171,12 @@ final class AgentChannel implements AutoCloseable {
         }
     }
 
-    /** A line without its end; empty at the end of the stream. */
-    private Optional<byte[]> readLine() throws IOException {
-        var line = new ByteArrayOutputStream();
+    /** A line without its end; empty at the end of the stream, or if it is incomplete and this may not wait. */
+    private Optional<byte[]> readLine(boolean waits) throws IOException {
+        var in = channel.getInputStream();
         while (true) {
             if (position == limit) {
-                var read = channel.getInputStream().read(chunk);
+                var read = waits || in.available() > 0 ? in.read(chunk) : -1;
                 if (read < 0) {
                     return Optional.empty();
                 }
@@ -123,7 +193,9 @@ final class AgentChannel implements AutoCloseable {
             }
             position = Math.min(end + 1, limit);
             if (end < limit) {
-                return Optional.of(line.toByteArray());
+                var whole = line.toByteArray();
+                line = new ByteArrayOutputStream();
+                return Optional.of(whole);
             }
         }
     }

@@ -183,15 +183,14 @@ final class SshLink implements Link {
     }
 
     private void listen(SshSession ssh, AgentChannel channel) throws SshFailure, InterruptedException {
-        while (true) {
-            var inbound = channel.receive();
+        var end = channel.listen(message -> {
             ssh.noteReceived();
-            switch (inbound) {
-                case Inbound.Said(var message) -> received(message);
-                case Inbound.Ended(var why) -> throw new SshFailure(Reach.AGENT_UNREACHABLE, why);
-                case Inbound.Broken(var why) -> throw new SshFailure(Reach.HOST_UNREACHABLE, why);
-            }
-        }
+            received(message);
+        });
+        throw switch (end) {
+            case Inbound.Ended(var why) -> new SshFailure(Reach.AGENT_UNREACHABLE, why);
+            case Inbound.Broken(var why) -> new SshFailure(Reach.HOST_UNREACHABLE, why);
+        };
     }
 
     private void received(FromAgent message) {
