@@ -3,6 +3,7 @@ package io.matriarch.agent.rest;
 import com.sun.net.httpserver.Headers;
 import io.matriarch.service.ServiceMembers;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -59,10 +60,11 @@ final class HeldCheck {
     }
 
     Optional<Long> secondsToHold(String target, Headers request, boolean passes) {
-        var state = request.getFirst("X-Haproxy-Server-State");
-        if (state == null || !OF_ROLES.contains(target)) {
+        if (!OF_ROLES.contains(target)) {
             return Optional.empty();
         }
+        // The HAProxy of an older agent sends no state, and may have sessions.
+        var state = Objects.requireNonNullElse(request.getFirst("X-Haproxy-Server-State"), "");
         // The count leaves out the sessions of workers from before a reload.
         var oldWorkers = request.getFirst("X-Old-Workers");
         var hasNoSession = state.contains(" scur=0/0;") && "none".equals(oldWorkers);

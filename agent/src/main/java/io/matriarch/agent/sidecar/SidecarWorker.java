@@ -149,6 +149,10 @@ final class SidecarWorker implements Runnable {
                 upkeep.taken().filter(process::mayHaveFormerWorkers).isPresent();
         announcedNoFormerWorkers &= move == Move.NOTHING && !mayHaveFormerWorkers;
         if (move == Move.NOTHING && alive) {
+            if (!mayHaveFormerWorkers && !announcedNoFormerWorkers && upkeep.silences() == 0) {
+                announcedNoFormerWorkers =
+                        upkeep.taken().filter(process::announceNoFormerWorkers).isPresent();
+            }
             if (upkeep.isProbeDue(ticker.nanos() - probedNanos)) {
                 probedNanos = Upkeep.probeTime(ticker.nanos());
                 probe();
@@ -156,10 +160,6 @@ final class SidecarWorker implements Runnable {
             upkeep.taken()
                     .filter(_ -> mayHaveFormerWorkers && upkeep.silences() == 0)
                     .ifPresent(this::disconnectFromLostHosts);
-            if (!mayHaveFormerWorkers && !announcedNoFormerWorkers && upkeep.silences() == 0) {
-                announcedNoFormerWorkers =
-                        upkeep.taken().filter(process::announceNoFormerWorkers).isPresent();
-            }
         }
     }
 

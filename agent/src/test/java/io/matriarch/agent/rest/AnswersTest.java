@@ -25,7 +25,6 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.runtime.Ticker;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,9 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +45,7 @@ class AnswersTest {
 
     private static final InstanceId SELF = InstanceId.parse("pg-test-1");
     private static final NodeAddress ADDRESS = new NodeAddress("10.10.10.11");
-    private static final long NOW = Duration.ofSeconds(100).toNanos();
+    static final long NOW = Duration.ofSeconds(100).toNanos();
     private static final AgentConfig CONFIG = tagged(new PatroniTags(false, false, false, true, Optional.empty()));
 
     private static AgentConfig tagged(PatroniTags tags) {
@@ -150,11 +146,11 @@ class AnswersTest {
                 0);
     }
 
-    private static Snapshot leader() {
+    static Snapshot leader() {
         return snapshot(server(ServerState.RUNNING, ServerRole.PRIMARY, false), Optional.of(NOW + 1));
     }
 
-    private static Snapshot replica(boolean streaming) {
+    static Snapshot replica(boolean streaming) {
         return snapshot(server(ServerState.RUNNING, ServerRole.STANDBY, streaming), Optional.empty());
     }
 
@@ -547,52 +543,6 @@ class AnswersTest {
                         .get("maximum_lag_on_failover")
                         .asLong())
                 .isEqualTo(1_048_576);
-    }
-
-    @Test
-    void holdsAFailingCheckOfAServerThatIsDownUntilItLeads() throws Exception {
-        var seen = new AtomicReference<>(replica(true));
-        var asked = new Semaphore(0);
-        Ticker clock = () -> {
-            asked.release();
-            return NOW;
-        };
-        try (var server = RestServer.start(
-                        InetAddress.getLoopbackAddress(), 0, () -> Optional.ofNullable(seen.get()), NOBODY, clock);
-                var client = HttpClient.newHttpClient()) {
-            server.snapshotChanged();
-            var check = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary"))
-                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
-                    .header("Prefer", "wait=10");
-            var up = check.copy().header("X-Haproxy-Server-State", "UP 1/2; name=a");
-            assertThat(client.send(up.build(), HttpResponse.BodyHandlers.discarding())
-                            .statusCode())
-                    .isEqualTo(503);
-            var readsOfAnAnswer = asked.drainPermits();
-
-            var held = client.sendAsync(
-                    check.header("X-Haproxy-Server-State", "DOWN; name=a").build(),
-                    HttpResponse.BodyHandlers.discarding());
-            asked.acquire(readsOfAnAnswer);
-            seen.set(leader());
-            server.snapshotChanged();
-
-            assertThat(held.get(8, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
-        }
-    }
-
-    @Test
-    void wakesHeldChecksOnlyForAChangeOfRoleAndHoldsNoneOnceClosed() {
-        var changes = new RoleChanges();
-        changes.consider(replica(true));
-        var held = changes.next();
-        changes.consider(replica(true));
-        assertThat(held.getCount()).isOne();
-
-        changes.close();
-        assertThat(held.getCount()).isZero();
-        changes.consider(leader());
-        assertThat(changes.next().getCount()).isZero();
     }
 
     @Test

@@ -1,9 +1,23 @@
 package io.matriarch.agent.rest;
 
+import static io.matriarch.agent.rest.AnswersTest.NOBODY;
+import static io.matriarch.agent.rest.AnswersTest.NOW;
+import static io.matriarch.agent.rest.AnswersTest.leader;
+import static io.matriarch.agent.rest.AnswersTest.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
+import io.matriarch.runtime.Ticker;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +66,62 @@ class HeldCheckTest {
         assertThat(holdsWithoutSessionsAfter(0, "/read-only")).isTrue();
         assertThat(holdsWithoutSessionsAfter(59, "/replica")).isFalse();
         assertThat(holdsWithoutSessionsAfter(2, "/replica")).isTrue();
+    }
+
+    @Test
+    void aCheckWithoutASessionCountKeepsItsServiceInUse() {
+        holdsWithoutSessionsAfter(0, "/replica");
+        assertThat(holdsWithoutSessionsAfter(61, "/replica")).isTrue();
+
+        assertThat(checks.secondsToHold("/replica", Headers.of(), true)).isEmpty();
+
+        assertThat(holdsWithoutSessionsAfter(59, "/replica")).isFalse();
+    }
+
+    @Test
+    void holdsAFailingCheckOfAServerThatIsDownUntilItLeads() throws Exception {
+        var seen = new AtomicReference<>(replica(true));
+        var asked = new Semaphore(0);
+        Ticker clock = () -> {
+            asked.release();
+            return NOW;
+        };
+        try (var server = RestServer.start(
+                        InetAddress.getLoopbackAddress(), 0, () -> Optional.ofNullable(seen.get()), NOBODY, clock);
+                var client = HttpClient.newHttpClient()) {
+            server.snapshotChanged();
+            var check = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary"))
+                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                    .header("Prefer", "wait=10");
+            var up = check.copy().header("X-Haproxy-Server-State", "UP 1/2; name=a");
+            assertThat(client.send(up.build(), HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(503);
+            var readsOfAnAnswer = asked.drainPermits();
+
+            var held = client.sendAsync(
+                    check.header("X-Haproxy-Server-State", "DOWN; name=a").build(),
+                    HttpResponse.BodyHandlers.discarding());
+            asked.acquire(readsOfAnAnswer);
+            seen.set(leader());
+            server.snapshotChanged();
+
+            assertThat(held.get(8, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void wakesHeldChecksOnlyForAChangeOfRoleAndHoldsNoneOnceClosed() {
+        var changes = new RoleChanges();
+        changes.consider(replica(true));
+        var held = changes.next();
+        changes.consider(replica(true));
+        assertThat(held.getCount()).isOne();
+
+        changes.close();
+        assertThat(held.getCount()).isZero();
+        changes.consider(leader());
+        assertThat(changes.next().getCount()).isZero();
     }
 
     private boolean holdsWithoutSessionsAfter(int seconds, String target) {

@@ -15,6 +15,8 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.PoolMode;
+import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -130,6 +132,19 @@ class HaproxyIT {
     }
 
     @Test
+    void thePooledPrimaryNeverCountsAsIdle(@TempDir Path directory) {
+        var pooler = new PoolerSpec(
+                SERVER.getPort(), PoolMode.TRANSACTION, List.of(), List.of(), Optional.empty(), Optional.empty());
+
+        assertThat(Haproxy.of(situation(directory, Optional.of(pooler)))
+                        .orElseThrow()
+                        .files()
+                        .get("haproxy.cfg"))
+                .contains("hdr Prefer wait=3")
+                .doesNotContain("X-Old-Workers");
+    }
+
+    @Test
     void leavesTheFilterOutBeforeVersion26(@TempDir Path directory) {
         assertThat(HaproxyVersion.parse("HAProxy version 2.4.24-0ubuntu0.22.04.1")
                         .map(HaproxyVersion::takesFilter))
@@ -152,6 +167,10 @@ class HaproxyIT {
     }
 
     private static Situation situation(Path directory) {
+        return situation(directory, Optional.empty());
+    }
+
+    private static Situation situation(Path directory, Optional<PoolerSpec> pooler) {
         var self = new Member(InstanceId.parse("pg-lost-1"), new NodeAddress(ADDRESS));
         var service = new ServiceSpec(
                 "default",
@@ -172,7 +191,8 @@ class HaproxyIT {
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
                 ClusterSettings.defaults()
-                        .withPeriphery(new Periphery(List.of(service), Optional.of(new BalancerSpec(STATS_PORT)))),
+                        .withPeriphery(new Periphery(List.of(service), Optional.of(new BalancerSpec(STATS_PORT)))
+                                .withPooler(pooler)),
                 List.of(self),
                 new Secret("s"),
                 new Secret("s"),

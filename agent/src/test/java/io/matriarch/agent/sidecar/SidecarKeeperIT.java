@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -88,6 +89,9 @@ class SidecarKeeperIT {
     /** Every trouble so far: how long one is shown depends on how fast its process starts again. */
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
+    /** The header of the last check of each path. */
+    private final Map<String, String> oldWorkers = new ConcurrentHashMap<>();
+
     private final List<Member> members = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
     private final List<HttpServer> agents = new ArrayList<>();
@@ -107,6 +111,9 @@ class SidecarKeeperIT {
                 new InetSocketAddress(address, ClusterSettings.defaults().restPort()), 0);
         agent.createContext("/", exchange -> {
             var asksForReplica = exchange.getRequestURI().getPath().equals("/replica");
+            oldWorkers.put(
+                    exchange.getRequestURI().getPath(),
+                    String.valueOf(exchange.getRequestHeaders().getFirst("X-Old-Workers")));
             waitToAnswer();
             exchange.sendResponseHeaders(leader.equals(name) != asksForReplica ? 200 : 503, -1);
             exchange.close();
@@ -300,6 +307,26 @@ class SidecarKeeperIT {
 
         processes().forEach(process -> ProcessHandle.of(process).ifPresent(ProcessHandle::destroyForcibly));
         eventually(() -> assertThat(reached()).isEqualTo("pg-side-2"));
+    }
+
+    @Test
+    void checksSayWhetherAWorkerFromBeforeAReloadRemains() throws IOException {
+        keeper.consider(situation(SLOW_DESTINATION, Optional.empty()));
+        eventually(() -> assertThat(oldWorkers).containsEntry("/primary", "none"));
+
+        try (var primary = new ServerSocket(SLOW_DESTINATION, 1, InetAddress.ofLiteral("127.7.5.11"));
+                var client = new Socket("127.7.5.11", SERVICE)) {
+            primary.setSoTimeout((int) FOLLOWS.toMillis());
+            client.getOutputStream().write(new byte[8]);
+            try (var _ = primary.accept()) {
+                keeper.consider(situation(SLOW_DESTINATION, Optional.of("inter 1s")));
+                eventually(() -> assertThat(oldWorkers)
+                        .containsEntry("/replica", "maybe")
+                        .containsEntry("/primary", "null"));
+            }
+        }
+
+        eventually(() -> assertThat(oldWorkers).containsEntry("/replica", "none"));
     }
 
     /** Neither when it has just been started, nor by a service that is new to it. */
