@@ -33,9 +33,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Through a real sshd that changes keys often, to a socket on which the test plays the agent. */
+/** Through a real sshd, to a socket on which the test plays the agent. */
 @Timeout(60)
 class AgentChannelIT {
+
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration NEVER = Duration.ofDays(1);
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final BlockingQueue<FromAgent> received = new LinkedBlockingQueue<>();
@@ -46,16 +49,17 @@ class AgentChannelIT {
     private AgentChannel channel;
 
     @BeforeEach
-    void connect() throws Exception {
+    void start() throws Exception {
         sshd = TestSshd.start();
-        sshd.kill();
-        Files.writeString(
-                sshd.identityFile().resolveSibling("sshd.conf"), "RekeyLimit 256K\n", StandardOpenOption.APPEND);
-        sshd.launch();
-        session = SshSession.connect(
-                SshSettings.of(sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile()),
-                new SshRoute(TestSshd.ADDRESS, sshd.port(), sshd.user(), List.of()),
-                threads);
+        connect();
+    }
+
+    /** Without keepalives: sshj fails a write that waits for a key exchange if the next one begins before the writer wakes. */
+    private void connect() throws Exception {
+        var settings = new SshSettings(
+                sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, LIMIT, LIMIT, NEVER);
+        var route = new SshRoute(TestSshd.ADDRESS, sshd.port(), sshd.user(), List.of());
+        session = SshSession.connect(settings, route, threads);
         var path = sshd.nodes().resolve("agent.sock");
         try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(path));
@@ -65,6 +69,7 @@ class AgentChannelIT {
             channel = new AgentChannel(socket, threads);
             agent = server.accept();
         }
+        Files.delete(path);
     }
 
     @AfterEach
@@ -76,7 +81,14 @@ class AgentChannelIT {
     }
 
     @Test
-    void deliversSeveralWindowsOfSplitLinesInOrderBeforeTheEnd() throws Exception {
+    void deliversSeveralWindowsOfSplitLinesInOrderWhileKeysChange() throws Exception {
+        agent.close();
+        session.close();
+        sshd.kill();
+        var configuration = sshd.identityFile().resolveSibling("sshd.conf");
+        Files.writeString(configuration, "RekeyLimit 256K\n", StandardOpenOption.APPEND);
+        sshd.launch();
+        connect();
         var end = listening();
         var random = new Random(1);
         var texts = random.ints(150, 1, 100_000).mapToObj("x"::repeat).toList();
@@ -149,7 +161,7 @@ class AgentChannelIT {
             socket.getOutputStream().write(new byte[16 << 20]);
             return true;
         });
-        Eventually.within(Duration.ofSeconds(30), () -> socket.getRemoteWinSize() == 0);
+        Eventually.within(LIMIT, () -> socket.getRemoteWinSize() == 0);
 
         sshd.cutConnections();
 
