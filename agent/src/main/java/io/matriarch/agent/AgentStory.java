@@ -44,6 +44,8 @@ final class AgentStory {
             case ServerWork.RepairWal _ -> "repairing WAL";
             case ServerWork.VerifyWal _ -> "verifying WAL";
             case ServerWork.AssessDiscard _ -> "determining what a rewind or clone would discard";
+            case ServerWork.QuarantineWal _ -> "copying the diverged WAL to quarantine";
+            case ServerWork.PublishGivenUp _, ServerWork.RelayGivenUp _ -> "publishing which WAL was given up";
             case ServerWork.Converge _ -> "applying the declared roles, databases and replication slots";
             case ServerWork.Checkpoint _ -> "running a checkpoint";
             case ServerWork.TakeRestored _ -> "replacing the data directory with the restored one";

@@ -125,12 +125,16 @@ final class Errands {
     }
 
     private static boolean reinitialize(Turn turn) {
-        var goal = turn.pledge.assignment();
-        if (goal.isEmpty() || !(goal.get() instanceof Assignment.Follow follow)) {
+        var goal = turn.pledge.assignment().orElse(null);
+        var leadsStandbys = StandbyLeading.isTo(turn)
+                && goal instanceof Assignment.Lead lead
+                && !StandbyLeading.keepsWal(turn, lead);
+        if (!leadsStandbys && !(goal instanceof Assignment.Follow)) {
             finish(turn, Optional.of("only a standby can be reinitialized"));
             return false;
         }
-        if (!follow.leaderReady()) {
+        var upstream = AgentDecider.upstream(turn);
+        if (upstream.isEmpty() || (goal instanceof Assignment.Follow follow && !follow.leaderReady())) {
             finish(turn, Optional.of("there is no primary to clone from"));
             return false;
         }
@@ -140,7 +144,7 @@ final class Errands {
         if (turn.server.isUp()) {
             turn.serve(turn.stop());
         } else {
-            Following.copyNow(turn, AgentDecider.upstreamOf(follow));
+            Following.copyNow(turn, upstream.get());
         }
         return true;
     }
@@ -167,7 +171,10 @@ final class Errands {
         first(turn).ifPresent(errand -> {
             var own = switch (errand.work()) {
                 case CHECKPOINT -> work instanceof ServerWork.Checkpoint;
-                case REINIT -> work instanceof ServerWork.Clone || work instanceof ServerWork.AssessDiscard;
+                case REINIT ->
+                    work instanceof ServerWork.Clone
+                            || work instanceof ServerWork.AssessDiscard
+                            || (work instanceof ServerWork.QuarantineWal && failure.isPresent());
                 case DELETE_DATA -> work instanceof ServerWork.DeleteData;
                 case RESTART -> errand.begun() && work.startsProcess() && failure.isPresent();
                 case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE -> false;

@@ -191,6 +191,7 @@ final class Following {
         }
         if (isStreamingFrom(turn, leader) && !turn.server.storage().wal().needsRestart()) {
             RepairProgress.streams(turn);
+            PersistentState.streams(turn);
             if (turn.server.leftover() && turn.duty.side().isEmpty()) {
                 turn.serve(new ServerWork.DiscardReplaced());
             } else if (!turn.server.converged()) {
@@ -198,6 +199,8 @@ final class Following {
                 turn.serve(new ServerWork.Converge());
             } else if (turn.server.seen().userSlots().wantsRestart()) {
                 turn.serve(turn.stop());
+            } else {
+                Publishing.pursue(turn);
             }
             return;
         }
@@ -370,6 +373,8 @@ final class Following {
                 RepairProgress.recoversFromArchive(turn);
             }
             turn.serve(new ServerWork.CheckFit(leader));
+        } else if (fits) {
+            Publishing.pursue(turn);
         }
     }
 

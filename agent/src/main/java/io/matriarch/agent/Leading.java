@@ -92,6 +92,9 @@ final class Leading {
         if (!turn.server.converged() && turn.duty.isIdle() && turn.mayTry()) {
             turn.serve(new ServerWork.Converge());
         }
+        if (Singing.awaitsFirstWrite(turn).isEmpty()) {
+            Publishing.pursue(turn);
+        }
     }
 
     /**

@@ -191,6 +191,7 @@ final class LeaseKeeping {
         var resuming = holding.handle().isPresent() && !holding.confirmed();
         if (holding.call().isEmpty()
                 && !resuming
+                && !isBeingEnded(turn)
                 && !Failsafe.abstains(turn)
                 && turn.isDue(holding.acquireNotBefore())) {
             call(turn, new LeaseCall.Acquire(goal.epoch(), claim(goal)));
@@ -276,7 +277,10 @@ final class LeaseKeeping {
 
     private static void acquired(Turn turn, Acquisition acquisition, long sent) {
         switch (acquisition) {
-            case Acquisition.Taken(var lease, var standbys) -> {
+            case Acquisition.Taken(var lease, var standbys, var etcdWasEmpty) -> {
+                if (etcdWasEmpty) {
+                    PersistentState.ledUnconfirmed(turn);
+                }
                 Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.taken(
                         lease, authorityOf(turn, sent, turn.config.lease().ttl()));

@@ -3,8 +3,10 @@ package io.matriarch.agent;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.discard.LastLeader;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Decides what belongs in the agent state file ({@link Pledge}). {@link Reporting#save} writes it. */
@@ -17,6 +19,46 @@ final class PersistentState {
 
     static void accept(Turn turn, Assignment assignment) {
         turn.pledge = turn.pledge.accept(assignment);
+        var leader = assignment instanceof Assignment.Follow follow ? follow.leader() : turn.config.instance();
+        var before = turn.pledge.stored().lastLeader();
+        var history = turn.pledge.history().orElse(null);
+        if (history == null || history.givenUp().isEmpty()) {
+            return;
+        }
+        var last = new LastLeader(
+                leader,
+                assignment.epoch(),
+                !history.followsUpstream(),
+                history.followsUpstream() ? before.flatMap(LastLeader::ownTimeline) : Optional.of(history.timeline()),
+                history.givenUp().get(),
+                !turn.isToLead() && before.filter(LastLeader::unconfirmed).isPresent());
+        if (!before.equals(Optional.of(last))) {
+            remember(turn, _ -> Optional.of(last));
+        }
+    }
+
+    static void ledUnconfirmed(Turn turn) {
+        remember(turn, last -> last.map(known -> known.withUnconfirmed(known.writable())));
+    }
+
+    /** Its upstream has all that it wrote. */
+    static void streams(Turn turn) {
+        if (turn.pledge.stored().lastLeader().filter(LastLeader::unconfirmed).isPresent()) {
+            remember(turn, last -> last.map(known -> known.withUnconfirmed(false)));
+        }
+    }
+
+    static void cloned(Turn turn) {
+        remember(turn, last -> last.map(LastLeader::cloned));
+    }
+
+    static void dataDeleted(Turn turn) {
+        remember(turn, _ -> Optional.empty());
+    }
+
+    private static void remember(Turn turn, UnaryOperator<Optional<LastLeader>> change) {
+        var stored = turn.pledge.stored();
+        turn.pledge = turn.pledge.with(stored.kept(), stored.rebuilds(), change.apply(stored.lastLeader()));
     }
 
     /** The task is not run again, also not by a restarted agent. */

@@ -8,7 +8,9 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.discard.LastLeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ import java.util.Optional;
  * @param lease the lease by which it holds the leader key, for its successor to resume
  * @param outcomes of the last works it performed, oldest first, so that none is done twice
  * @param abstains set while it may have promised a leader to take no leader key ({@link Failsafe}): for how long, at the most
- * @param storage the last rewinds and clones, and the WAL that it refuses to discard
+ * @param storage the last rewinds and clones, the WAL that it refuses to discard, and the last leader
  */
 public record Pledge(
         Epoch accepted,
@@ -108,13 +110,26 @@ public record Pledge(
         return storage.orElse(StorageReport.NONE);
     }
 
+    /** What the journal says of the cluster's WAL, by the assignment. */
+    Optional<RecordedHistory> history() {
+        return assignment.flatMap(goal -> switch (goal) {
+            case Assignment.Lead lead -> lead.history();
+            case Assignment.Follow follow -> follow.history();
+            case Assignment.Detach _, Assignment.Rest _ -> Optional.empty();
+        });
+    }
+
     Pledge with(Optional<DiscardedWal> kept, List<Rebuild> rebuilds) {
+        return with(kept, rebuilds, stored().lastLeader());
+    }
+
+    Pledge with(Optional<DiscardedWal> kept, List<Rebuild> rebuilds, Optional<LastLeader> lastLeader) {
         return new Pledge(
                 accepted,
                 assignment,
                 lease,
                 outcomes,
                 abstains,
-                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty()).unlessEmpty());
+                new StorageReport(Optional.empty(), kept, false, rebuilds, Optional.empty(), lastLeader).unlessEmpty());
     }
 }

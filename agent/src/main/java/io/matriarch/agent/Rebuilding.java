@@ -3,10 +3,12 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.DiscardRule;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.WalDamage;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,10 +19,11 @@ import java.util.Optional;
  *
  * @param discard of the attempt that is about to begin
  * @param recorded for that attempt or a failed one before it; a retry is not recorded again
+ * @param quarantined whether a reinit has copied the WAL that it discards
  */
-record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> recorded) {
+record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> recorded, boolean quarantined) {
 
-    static final Rebuilding NONE = new Rebuilding(Optional.empty(), Optional.empty());
+    static final Rebuilding NONE = new Rebuilding(Optional.empty(), Optional.empty(), false);
 
     private static final Duration COMPARE_AGAIN = Duration.ofSeconds(10);
 
@@ -53,10 +56,14 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                 .filter(last -> isRetry(last, next))
                 .isEmpty()) {
             PersistentState.recorded(turn, next);
-            set(turn, new Rebuilding(discard, Optional.of(next)));
+            set(turn, new Rebuilding(discard, Optional.of(next), false));
         }
         if (turn.saved.storage().equals(turn.pledge.storage())) {
-            turn.serve(work);
+            var mustQuarantine =
+                    Errands.isReinitializing(turn) && !turn.server.storage().rebuild().quarantined;
+            turn.serve(wal.filter(_ -> mustQuarantine)
+                    .<ServerWork>map(ServerWork.QuarantineWal::new)
+                    .orElse(work));
         } else if (!turn.hasCome(turn.watch.saveNotBefore())) {
             turn.blockedBy("cannot write the agent state file (state.json)");
         }
@@ -90,15 +97,17 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
         return known;
     }
 
-    /** A cascading standby is compared with the leader too: its upstream may not have followed that yet. */
     private static Optional<ServerWork> assessment(Turn turn) {
-        return turn.pledge
-                .assignment()
-                .flatMap(goal -> goal instanceof Assignment.Follow follow
-                        ? Optional.of(new ServerWork.AssessDiscard(
-                                AgentDecider.upstreamOf(follow.directly()), follow.history()))
-                        : AgentDecider.upstream(turn)
-                                .map(upstream -> new ServerWork.AssessDiscard(upstream, Optional.empty())));
+        var grounds = new DiscardRule.Grounds(
+                turn.pledge.history(), turn.pledge.stored().lastLeader(), Errands.isReinitializing(turn));
+        return source(turn).map(upstream -> new ServerWork.AssessDiscard(upstream, grounds));
+    }
+
+    /** The server that a rewind or clone is compared with. A cascading standby's own upstream may not have followed the leader yet. */
+    static Optional<Upstream> source(Turn turn) {
+        return turn.pledge.assignment().orElse(null) instanceof Assignment.Follow follow
+                ? Optional.of(AgentDecider.upstreamOf(follow.directly()))
+                : AgentDecider.upstream(turn);
     }
 
     /** The result counts only if the assignment is still the one that it was asked for. */
@@ -108,7 +117,7 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                 .ifPresent(_ -> set(
                         turn,
                         new Rebuilding(
-                                Optional.of(discard), turn.server.storage().rebuild().recorded)));
+                                Optional.of(discard), turn.server.storage().rebuild().recorded, false)));
     }
 
     private static Rebuild describe(
@@ -153,7 +162,17 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                     done
                             ? NONE
                             : new Rebuilding(
-                                    Optional.empty(), turn.server.storage().rebuild().recorded));
+                                    Optional.empty(), turn.server.storage().rebuild().recorded, false));
+        }
+        if (done && work instanceof ServerWork.QuarantineWal) {
+            var running = turn.server.storage().rebuild();
+            set(turn, new Rebuilding(running.discard, running.recorded, true));
+        }
+        if (done && work instanceof ServerWork.Clone) {
+            PersistentState.cloned(turn);
+        }
+        if (done && work instanceof ServerWork.DeleteData) {
+            PersistentState.dataDeleted(turn);
         }
         if (done
                 && (work instanceof ServerWork.Clone
@@ -173,13 +192,30 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
             return false;
         }
         var fit = turn.repair.fit().orElse(null);
-        if (fit instanceof Fit.CanStream || turn.server.directory().orElse(null) instanceof DataDirectory.Absent) {
+        // The upstream of a standby cluster may be behind for a while, or on a fork that it will leave.
+        var mayCatchUp =
+                turn.pledge.history().filter(RecordedHistory::followsUpstream).isPresent();
+        var hasCaughtUp = mayCatchUp
+                && (fit instanceof Fit.InArchive
+                        || (fit instanceof Fit.Diverged(var fork, var _)
+                                && !turn.pledge
+                                        .stored()
+                                        .kept()
+                                        .orElseThrow()
+                                        .from()
+                                        .isAtLeast(fork)));
+        if (fit instanceof Fit.CanStream
+                || hasCaughtUp
+                || turn.server.directory().orElse(null) instanceof DataDirectory.Absent) {
             PersistentState.keepsNothing(turn);
             return false;
         }
         turn.blockedBy("it keeps WAL that the primary lacks");
-        var isUndecided =
-                fit == null || fit instanceof Fit.Unknown || fit instanceof Fit.Untold || fit instanceof Fit.Ahead;
+        var isUndecided = mayCatchUp
+                || fit == null
+                || fit instanceof Fit.Unknown
+                || fit instanceof Fit.Untold
+                || fit instanceof Fit.Ahead;
         if (!turn.server.isUp()) {
             if (AgentDecider.describe(turn) && turn.mayTry()) {
                 turn.serve(new ServerWork.StartAlone());

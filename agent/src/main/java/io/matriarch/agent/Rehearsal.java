@@ -230,7 +230,7 @@ final class Rehearsal {
             case LeaseCall.Acquire(var epoch, var claim) -> {
                 var acquisition = result(
                         lease.acquire(epoch, claim, state.config().lease().ttl()));
-                if (acquisition instanceof Acquisition.Taken(var _, var standbys)) {
+                if (acquisition instanceof Acquisition.Taken(var _, var standbys, var _)) {
                     recorded = standbys;
                 }
                 yield new LeaseAnswer.Acquired(acquisition);

@@ -208,8 +208,10 @@ final class RepairProgress {
                 }
                 fail(turn, reason, LONGEST_BACKOFF);
             }
-            case ServerWork.Initialize _, ServerWork.DeleteData _, ServerWork.TakeRestored _ ->
-                fail(turn, reason, LONGEST_BACKOFF);
+            case ServerWork.Initialize _,
+                    ServerWork.DeleteData _,
+                    ServerWork.TakeRestored _,
+                    ServerWork.QuarantineWal _ -> fail(turn, reason, LONGEST_BACKOFF);
             case ServerWork.Converge _ -> {
                 if (turn.server.mayWrite()) {
                     fail(turn, reason, LONGEST_FOR_CHEAP);
@@ -238,6 +240,8 @@ final class RepairProgress {
                     ServerWork.Adopt _,
                     ServerWork.Inspect _,
                     ServerWork.FindEndOfWal _,
+                    ServerWork.PublishGivenUp _,
+                    ServerWork.RelayGivenUp _,
                     ServerWork.Checkpoint _ -> {}
         }
     }

@@ -263,7 +263,8 @@ final class Reporting {
                                 turn.pledge.stored().kept(),
                                 ReplayGate.advances(turn),
                                 turn.saved.stored().rebuilds(),
-                                turn.archive.integrity().unlessEmpty())
+                                turn.archive.integrity().unlessEmpty(),
+                                turn.saved.stored().lastLeader())
                         .unlessEmpty(),
                 SiteLink.report(turn));
     }

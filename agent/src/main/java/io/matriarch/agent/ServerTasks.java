@@ -105,6 +105,7 @@ final class ServerTasks {
         var failure = failure(outcome);
         Errands.ended(turn, work, failure);
         Rebuilding.ended(turn, work, failure.isEmpty());
+        Publishing.ended(turn, work, failure.isEmpty());
         if (failure.isEmpty()) {
             ServerNews.done(turn, work);
             Acknowledgements.done(turn, work);

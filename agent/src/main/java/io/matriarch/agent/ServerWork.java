@@ -2,13 +2,15 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.internal.DiscardRule;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +95,13 @@ public sealed interface ServerWork {
 
     record VerifyWal(List<Upstream> members) implements OnStorage {}
 
-    record AssessDiscard(Upstream upstream, Optional<RecordedHistory> history) implements OnStorage {}
+    record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {}
+
+    record QuarantineWal(DiscardedWal wal) implements OnStorage {}
+
+    record PublishGivenUp(Timeline timeline, GivenUp givenUp) implements OnStorage {}
+
+    record RelayGivenUp(Timeline timeline, Upstream source) implements OnStorage {}
 
     /** Whether it brings up a server that accepts writes: only under authority (A1). */
     default boolean givesWrites() {
@@ -118,6 +126,8 @@ public sealed interface ServerWork {
         return this instanceof CheckFit
                 || this instanceof DiscardReplaced
                 || this instanceof Checkpoint
-                || this instanceof VerifyWal;
+                || this instanceof VerifyWal
+                || this instanceof PublishGivenUp
+                || this instanceof RelayGivenUp;
     }
 }

@@ -60,8 +60,11 @@ final class ServerWorker {
             case ServerWork.RepairWal(var replayed, var target, var members) ->
                 new WorkResult.WalChecked(storage.repair(replayed, target, members));
             case ServerWork.VerifyWal(var members) -> new WorkResult.WalChecked(storage.verify(members));
-            case ServerWork.AssessDiscard(var upstream, var history) ->
-                new WorkResult.Assessed(storage.assess(upstream, history));
+            case ServerWork.AssessDiscard(var upstream, var grounds) ->
+                new WorkResult.Assessed(storage.assess(upstream, grounds));
+            case ServerWork.QuarantineWal(var wal) -> plain(storage.quarantine(wal));
+            case ServerWork.PublishGivenUp(var timeline, var givenUp) -> plain(storage.publish(timeline, givenUp));
+            case ServerWork.RelayGivenUp(var timeline, var source) -> plain(storage.relay(timeline, source));
         };
     }
 }

@@ -56,7 +56,7 @@ final class StandbyLeading {
             runAlone(turn, "this site is fenced until `matriarch site rejoin`");
         } else if (upstream.isEmpty()) {
             runAlone(turn, "the other site has no reachable primary");
-        } else if (role.keepsWal()) {
+        } else if (keepsWal(turn, goal)) {
             followWithoutLoss(turn, upstream.get());
         } else {
             Following.pursue(turn, goal.system(), true, upstream.get());
@@ -64,6 +64,12 @@ final class StandbyLeading {
         if (!held && turn.obstacle().isEmpty()) {
             refusal.ifPresent(turn::blockedBy);
         }
+    }
+
+    /** The configuration may bring a {@code site rejoin} before the assignment says what that has given up. */
+    static boolean keepsWal(Turn turn, Lead goal) {
+        return SiteLink.record(turn.pledge, turn.config).role().keepsWal()
+                || goal.site().filter(site -> site.role().keepsWal()).isPresent();
     }
 
     private static void runAlone(Turn turn, String why) {

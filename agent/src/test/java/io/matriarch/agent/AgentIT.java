@@ -14,6 +14,9 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
 import java.io.IOException;
@@ -78,12 +81,13 @@ class AgentIT {
     private static Assignment.Follow follow(long epoch, Agent leader, boolean ready, SystemIdentifier system) {
         var config = leader.config;
         return new Assignment.Follow(
-                new Epoch(epoch),
-                config.instance(),
-                config.address(),
-                config.settings().port(),
-                ready,
-                Optional.of(system));
+                        new Epoch(epoch),
+                        config.instance(),
+                        config.address(),
+                        config.settings().port(),
+                        ready,
+                        Optional.of(system))
+                .keeping(Optional.of(RecordedHistory.of(new Timeline(1), GivenUp.everything(system))));
     }
 
     private static SystemIdentifier system(Agent agent) throws InterruptedException {

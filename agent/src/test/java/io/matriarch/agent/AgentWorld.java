@@ -644,6 +644,7 @@ final class AgentWorld {
             case ServerWork.RepairWal _, ServerWork.VerifyWal _ -> {
                 return new WorkResult.WalChecked(wal);
             }
+            case ServerWork.QuarantineWal _, ServerWork.PublishGivenUp _, ServerWork.RelayGivenUp _ -> {}
             case ServerWork.AssessDiscard _ -> {
                 return new WorkResult.Assessed(discard);
             }

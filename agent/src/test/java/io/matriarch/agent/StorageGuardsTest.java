@@ -20,6 +20,7 @@ import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -130,8 +131,8 @@ class StorageGuardsTest {
     void startsNoCopyFromBeforeItsPromotion() {
         var world = new AgentWorld()
                 .stopped(directory(true, false))
-                .told(lead(2).continuing(Optional.of(
-                        new RecordedHistory(new Timeline(2), Optional.of(new Lsn(2000)), Optional.empty()))))
+                .told(lead(2).continuing(
+                                Optional.of(RecordedHistory.of(new Timeline(2), GivenUp.nothing(AgentWorld.SYSTEM)))))
                 .runs(Duration.ofSeconds(10));
 
         assertThat(world.works()).isEmpty();
@@ -167,6 +168,16 @@ class StorageGuardsTest {
         assertThat(storage(world.agentRestarts().settles()).rebuilds())
                 .extracting(Rebuild::method)
                 .containsExactly(Rebuild.Method.REWIND);
+    }
+
+    @Test
+    void aReinitQuarantinesWhatItDiscardsBeforeItClones() {
+        var world = diverged(true).told(follow(2)).settles();
+
+        world.fit = new Fit.CanStream();
+        world.told("reinit", 2, ToAgent.Work.REINIT).runs(Duration.ofSeconds(1));
+
+        assertThat(world.works()).containsSubsequence("QuarantineWal", "Clone");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,73 @@ final class LostJournalSystemIT {
             System.out.println(matriarch(lab, "events", lab.cluster().value()));
             matriarch(lab, "replay", lab.cluster().value(), "--verify");
         }
+    }
+
+    @Test
+    void aRemovedClusterComesBackWithItsLatestHistory() throws Exception {
+        try (var lab = Lab.build(NET, ClusterSettings.defaults(), 3, time, _ -> {})) {
+            var cluster = lab.cluster().value();
+            var inventory = FILES.inventory().toString();
+            var stale = primary(lab);
+            stale.crash();
+            await(lab, "a failover", () -> eventTypes(lab).contains("failover-completed"));
+            var latest = primary(lab);
+            latest.ask("create table orders as select generate_series(1, 1000) n");
+            matriarch(lab, "remove", cluster);
+            stale.boot();
+
+            matriarch(lab, "apply", inventory, "--timeout", "2m");
+
+            await(lab, "a healthy cluster", lab::isWell);
+            assertThat(primary(lab)).isEqualTo(latest);
+            assertThat(lab.hosts()).allMatch(LostJournalSystemIT::hasOrders);
+            assertThat(eventTypes(lab)).containsOnlyOnce("bootstrap-started");
+
+            // An operator goes on with a member that lacks the last commit, while the primary's host is down.
+            stale.crash();
+            latest.ask("create table later as select 1");
+            matriarch(lab, "remove", cluster);
+            latest.crash();
+            stale.boot();
+            matriarch(lab, "apply", inventory, "--no-wait");
+            awaitListed(lab, latest + ", which may have a later history");
+            await(
+                    lab,
+                    "the stale member's report",
+                    () -> lab.api().cluster().rows().stream()
+                            .anyMatch(row -> row.instance().equals(stale.toString())
+                                    && row.timeline().isPresent()));
+            matriarch(lab, "failover", cluster, "--force", "--candidate", stale.toString());
+            await(
+                    lab,
+                    "a primary",
+                    () -> stale.ask("select pg_is_in_recovery()").equals(Optional.of("f")));
+            latest.boot();
+
+            awaitListed(lab, "--candidate %s` promotes this copy".formatted(latest));
+            await(
+                    lab,
+                    "the kept commit",
+                    () -> latest.ask("select count(*) from later").equals(Optional.of("1")));
+            matriarch(lab, "failover", cluster, "--force", "--candidate", latest.toString());
+            await(lab, "a healthy cluster", () -> lab.isWell() && primary(lab).equals(latest));
+            assertThat(lab.hosts())
+                    .allMatch(host -> host.ask("select count(*) from later").equals(Optional.of("1")));
+            System.out.println(matriarch(lab, "events", cluster));
+            matriarch(lab, "replay", cluster, "--verify");
+        }
+    }
+
+    private static boolean hasOrders(LabHost host) {
+        return host.ask("select count(*) from orders").equals(Optional.of("1000"));
+    }
+
+    private void awaitListed(Lab lab, String words) throws InterruptedException {
+        await(
+                lab,
+                words,
+                () -> lab.api().cluster().rows().stream()
+                        .anyMatch(row -> row.note().orElse("").contains(words)));
     }
 
     private void assertAdoptedByApply(Lab lab, Facts before) throws Exception {

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -8,6 +9,9 @@ import io.matriarch.protocol.agent.NewerConfiguration;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Lifecycle;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceAdded;
 import io.matriarch.protocol.event.InstanceRemoved;
@@ -32,6 +36,8 @@ import java.util.stream.Stream;
  */
 final class AdoptionProgress {
 
+    private static final String DATA = "data of this cluster";
+
     private sealed interface Step {
         /** The journal is up to date, or there is no data to adopt. */
         record NotNeeded() implements Step {}
@@ -45,12 +51,14 @@ final class AdoptionProgress {
     private final Observations seen;
     private final Instant now;
     private final FoundCluster found;
+    private final EarlierData earlier;
 
     private AdoptionProgress(ClusterState state, Observations seen, Instant now) {
         this.state = state;
         this.seen = seen;
         this.now = now;
         this.found = new FoundCluster(state, seen, now);
+        this.earlier = new EarlierData(found);
     }
 
     /** What takes the place of all other reactions; empty where the journal can be relied on. */
@@ -74,13 +82,51 @@ final class AdoptionProgress {
         };
     }
 
+    /** Why a cluster without data is not bootstrapped yet, once that has taken long; empty otherwise. */
+    static Optional<String> beforeBootstrap(ClusterState state, Observations seen, Instant now) {
+        return Optional.of(state)
+                .filter(EarlierData::concerns)
+                .map(_ -> new AdoptionProgress(state, seen, now))
+                .filter(progress -> !progress.found.silent().isEmpty() && progress.hasWaitedForReports())
+                .map(progress -> progress.earlier.waitingFor(progress.found.silent(), DATA));
+    }
+
+    /** The answer to {@code failover --force} where the journal has no leader: go on with the members that have reported. */
+    static Decision force(DecisionContext context, ClusterCommand.Failover consent) {
+        var state = context.state();
+        var progress = new AdoptionProgress(state, context.seen(), context.now());
+        return switch (progress.step(Optional.of(consent))) {
+            case Step.Persist(var events)
+            when events.getFirst() instanceof ClusterAdopted -> new Decision.Accepted(Optional.empty(), events);
+            case Step.Persist _ -> notReady(state, "its journal is being brought up to date");
+            case Step.Wait(var reason) -> notReady(state, reason);
+            case Step.NotNeeded _ ->
+                ClusterReactions.bootstrapOf(context)
+                        .filter(started ->
+                                progress.found.report(started.leader()).isPresent())
+                        .filter(started -> consent.candidate()
+                                .map(started.leader()::equals)
+                                .orElse(true))
+                        .<Decision>map(
+                                started -> new Decision.Accepted(Optional.of(started.operation()), List.of(started)))
+                        .orElseGet(
+                                () -> notReady(
+                                        state,
+                                        "no reachable instance has data, and only a reachable one that is declared primary can be initialized"));
+        };
+    }
+
+    private static Decision notReady(ClusterState state, String why) {
+        return new Decision.Refused(new Refusal.NotReady(state.name(), why));
+    }
+
     private static Step step(ClusterState state, Observations seen, Instant now) {
         return state.lifecycle() == Lifecycle.MANAGED && JournalGap.exists(state, seen)
-                ? new AdoptionProgress(state, seen, now).step()
+                ? new AdoptionProgress(state, seen, now).step(Optional.empty())
                 : new Step.NotNeeded();
     }
 
-    private Step step() {
+    private Step step(Optional<ClusterCommand.Failover> consent) {
         var newer = JournalGap.newerConfiguration(state, seen);
         if (newer.isPresent() && !state.isOutdated()) {
             return persist(new JournalOutdated(List.of(found.evidenceOf(newer.get())), now));
@@ -92,9 +138,7 @@ final class AdoptionProgress {
         if (seen.key() instanceof LeaderKey.Unknown(var why)) {
             return new Step.Wait("waiting for etcd: " + why);
         }
-        var silent = state.instances().keySet().stream()
-                .filter(id -> found.report(id).isEmpty())
-                .toList();
+        var silent = found.silent();
         if (silent.size() == state.instances().size() || (!silent.isEmpty() && !hasWaitedForReports())) {
             return waitFor(silent);
         }
@@ -109,13 +153,43 @@ final class AdoptionProgress {
         if (!members.isEmpty()) {
             return new Step.Persist(members);
         }
-        if (found.reports().allMatch(report -> report.postgres().system().isEmpty())) {
-            return withoutData(silent);
+        if (consent.isPresent() && earlier.unreachableHolder().isPresent()) {
+            return new Step.Wait("%s holds the leader key, so it may be accepting writes"
+                    .formatted(earlier.unreachableHolder().get()));
         }
-        return found.leader()
-                .map(this::adopt)
+        if (found.reports().allMatch(report -> report.postgres().system().isEmpty())) {
+            return withoutData(consent.isPresent() ? List.of() : silent);
+        }
+        if (!EarlierData.concerns(state)) {
+            return found.leader()
+                    .map(leader -> adopt(leader, false))
+                    .orElseGet(() -> new Step.Wait(
+                            "neither etcd nor an agent names an instance of this cluster as the last primary"));
+        }
+        return consent.map(this::adoptByForce).orElseGet(this::adoptLatest);
+    }
+
+    private Step adoptLatest() {
+        var obstacle = earlier.obstacle();
+        if (obstacle.isPresent()) {
+            return new Step.Wait(obstacle.get());
+        }
+        var leader = earlier.leader();
+        // A stopped server reports the end of its WAL a moment after its timeline.
+        if (!leader.equals(found.leader()) && !hasWaitedForReports()) {
+            return new Step.Wait("comparing the members' WAL");
+        }
+        return leader.map(claim -> adopt(claim, false))
                 .orElseGet(() -> new Step.Wait(
-                        "neither etcd nor an agent names an instance of this cluster as the last primary"));
+                        "no member is known to have the latest history. `matriarch failover %s --force --candidate INSTANCE` goes on with the data of that one, and without any commit that it lacks"
+                                .formatted(state.name())));
+    }
+
+    private Step adoptByForce(ClusterCommand.Failover consent) {
+        return earlier.forced(consent)
+                .map(leader -> adopt(leader, true))
+                .orElseGet(() ->
+                        new Step.Wait("name a reachable instance that has data and may be promoted with --candidate"));
     }
 
     /** Counted from the first connection, or from when an instance was last added. */
@@ -151,14 +225,16 @@ final class AdoptionProgress {
     private Step withoutData(List<InstanceId> silent) {
         var lastPrimary = found.leader().map(FoundCluster.Claim::instance).filter(silent::contains);
         if (lastPrimary.isPresent()) {
-            return waitFor(List.of(lastPrimary.get()));
+            return EarlierData.concerns(state)
+                    ? new Step.Wait(earlier.waitingFor(silent, DATA))
+                    : waitFor(List.of(lastPrimary.get()));
         }
         return state.leader().isEmpty() && !state.isOutdated()
                 ? new Step.NotNeeded()
                 : new Step.Wait("no reachable instance has a data directory");
     }
 
-    private Step adopt(FoundCluster.Claim leader) {
+    private Step adopt(FoundCluster.Claim leader, boolean isForced) {
         var holder =
                 JournalGap.lastHolder(seen).filter(name -> found.member(name).isEmpty());
         if (holder.isPresent() && seen.key() instanceof LeaderKey.Held) {
@@ -170,7 +246,7 @@ final class AdoptionProgress {
                     .formatted(leader.instance()));
         }
         return found.timeline(leader.instance(), systems.getFirst())
-                .map(timeline -> persist(found.adopted(leader, systems.getFirst(), timeline)))
+                .map(timeline -> persist(found.adopted(leader, systems.getFirst(), timeline, isForced)))
                 .orElseGet(() -> new Step.Wait("no instance has reported its timeline yet"));
     }
 

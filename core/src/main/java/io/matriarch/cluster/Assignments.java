@@ -7,7 +7,6 @@ import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.TimelineNumbers;
@@ -17,6 +16,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteSwitch;
@@ -73,11 +73,14 @@ public final class Assignments {
 
     private Assignment steadily(Leadership leader, InstanceId id) {
         if (leader.instance().equals(id)) {
-            return lead(leader.epoch(), false, Optional.empty(), new Quorum(state.standbys(), Optional.empty()))
-                    .continuing(promotion());
+            return lead(
+                    leader.epoch(),
+                    false,
+                    Optional.empty(),
+                    new Quorum(state.standbys(), Optional.empty()),
+                    ownHistory());
         }
-        var plainly = follow(leader.epoch(), leader.instance(), true)
-                .keeping(replacement(leader, id).or(() -> history().filter(_ -> !mayPredateRestore(leader, id))));
+        var plainly = follow(leader.epoch(), leader.instance(), true).keeping(Optional.of(history(leader, id)));
         var relayed = Relays.of(state, id)
                 .or(() -> state.instance(leader.instance()).filter(_ -> state.isStandby()))
                 .map(relay -> plainly.by(relay(relay)))
@@ -87,35 +90,27 @@ public final class Assignments {
                 .orElse(relayed);
     }
 
-    private Optional<RecordedHistory> replacement(Leadership leader, InstanceId id) {
-        return state.instance(id)
+    private RecordedHistory history(Leadership leader, InstanceId id) {
+        if (state.isStandby()) {
+            return RecordedHistory.ofStandbyCluster(givenUp());
+        }
+        var replaced = state.instance(id)
                 .flatMap(instance -> instance.integrityOrNone().outdatedSystem())
-                .filter(system -> !state.system().equals(Optional.of(system)))
-                .map(system -> new RecordedHistory(leader.timeline(), leader.begins(), Optional.of(system)));
+                .filter(system -> !state.system().equals(Optional.of(system)));
+        return new RecordedHistory(leader.timeline(), leader.begins(), replaced, givenUp(), Optional.empty());
     }
 
-    /** A standby cluster follows the history of its upstream, wherever that goes. */
-    private Optional<RecordedHistory> history() {
-        return state.leader()
-                .filter(_ -> !state.isStandby())
-                .map(leader -> new RecordedHistory(leader.timeline(), leader.begins(), Optional.empty()));
+    private Optional<GivenUp> givenUp() {
+        return state.givenUp().or(() -> state.system().map(GivenUp::nothing));
     }
 
     /** A major upgrade records its primary's timeline before that is promoted, and stays in the state until it has been. */
-    private Optional<RecordedHistory> promotion() {
-        return history()
-                .filter(history -> history.timeline().value() > 1
-                        && (state.leader().flatMap(Leadership::begins).isPresent()
-                                || state.majorUpgrade().isEmpty()));
-    }
-
-    /** A restore gives up all that the other members have, and may reuse their timeline ID. */
-    private boolean mayPredateRestore(Leadership leader, InstanceId id) {
-        return leader.begins().isEmpty()
-                && state.instance(id)
-                        .filter(instance -> instance.membership() == Membership.LOST
-                                && !instance.since().isAfter(leader.since()))
-                        .isPresent();
+    private Optional<RecordedHistory> ownHistory() {
+        return state.leader()
+                .filter(leader -> leader.timeline().value() == 1
+                        || leader.begins().isPresent()
+                        || state.majorUpgrade().isEmpty())
+                .map(leader -> history(leader, leader.instance()));
     }
 
     private static Assignment.Relay relay(InstanceState standby) {
@@ -126,8 +121,12 @@ public final class Assignments {
         return switch (change) {
             case LeadershipChange.Bootstrap b ->
                 b.to().equals(id)
-                        ? Optional.of(
-                                lead(b.epoch(), true, Optional.empty(), new Quorum(StandbySet.NONE, Optional.empty())))
+                        ? Optional.of(lead(
+                                b.epoch(),
+                                true,
+                                Optional.empty(),
+                                new Quorum(StandbySet.NONE, Optional.empty()),
+                                Optional.empty()))
                         : Optional.empty();
             case LeadershipChange.Revocation r -> Optional.of(new Assignment.Detach(r.epoch()));
             case LeadershipChange.Failover f ->
@@ -137,12 +136,12 @@ public final class Assignments {
                                                 f.epoch(),
                                                 false,
                                                 CandidateReplay.required(state, f),
-                                                quorum(state.standbys(), f.revokedAt(), f.shared()))
+                                                quorum(state.standbys(), f.revokedAt(), f.shared()),
+                                                ownHistory()
+                                                        .filter(_ -> state.isLedBy(id)
+                                                                && f.restored().isEmpty()
+                                                                && f.shared().isEmpty()))
                                         .with(f.restored().map(_ -> f.operation()))
-                                        .continuing(promotion()
-                                                .filter(_ -> state.isLedBy(id)
-                                                        && f.restored().isEmpty()
-                                                        && f.shared().isEmpty()))
                                 : isThoughtLost(f, id)
                                         ? follow(f.epoch(), f.to(), false).asThoughtLost()
                                         : follow(f.epoch(), f.to(), false).having(f.shared()));
@@ -181,7 +180,8 @@ public final class Assignments {
                         change.epoch(),
                         false,
                         Optional.of(end),
-                        quorum(Zones.of(state).afterSwitchover(change.from(), change.to()), Optional.empty(), all))
+                        quorum(Zones.of(state).afterSwitchover(change.from(), change.to()), Optional.empty(), all),
+                        Optional.empty())
                 : next.having(all);
     }
 
@@ -194,7 +194,12 @@ public final class Assignments {
         return new Quorum(standbys, revokedAt, shared.flatMap(wal -> wal.heldBy(standbys)));
     }
 
-    private Assignment.Lead lead(Epoch epoch, boolean mayInitialize, Optional<Lsn> notBefore, Quorum quorum) {
+    private Assignment.Lead lead(
+            Epoch epoch,
+            boolean mayInitialize,
+            Optional<Lsn> notBefore,
+            Quorum quorum,
+            Optional<RecordedHistory> history) {
         var token = SiteSwitch.in(state, SiteSwitch.Phase.PROMOTING).flatMap(SiteSwitch::token);
         return new Assignment.Lead(
                         epoch,
@@ -206,6 +211,7 @@ public final class Assignments {
                         Optional.empty(),
                         state.upstream(),
                         leastTimeline())
+                .continuing(state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(givenUp())) : history)
                 .at(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 

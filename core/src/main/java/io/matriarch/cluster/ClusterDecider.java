@@ -157,6 +157,11 @@ public final class ClusterDecider {
             case ClusterCommand.Unsupported c -> accepted(new CommandRefused(c.name(), "unsupported", c.reason(), now));
             case ClusterCommand.Reinit c ->
                 state.isLedBy(c.instance())
+                                && !(state.isStandby()
+                                        && seen.node(c.instance())
+                                                .storage()
+                                                .kept()
+                                                .isPresent())
                         ? refused(new Refusal.LeadsTheCluster(c.instance()))
                         : startTask(c.instance(), TaskKind.REINIT);
             case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(state, c.request(), seen, now, ids);
@@ -216,7 +221,7 @@ public final class ClusterDecider {
                 && !state.isStandby()
                 && (state.leader().isPresent() || state.change().isPresent())) {
             contradictions.add(
-                    "%s already has its own data, so it cannot become a standby cluster of %s; remove the cluster and create it again"
+                    "%1$s has data of its own, so it cannot become a standby cluster of %2$s; take pg_upstream out of the inventory. To replace its data by a copy of %2$s, and lose every row that only %1$s has, run `matriarch remove %1$s --delete-data` first"
                             .formatted(
                                     state.name(), settings.inside().upstream().get()));
         }
@@ -445,6 +450,9 @@ public final class ClusterDecider {
     }
 
     private Decision failover(ClusterCommand.Failover command) {
+        if (command.force() && EarlierData.concerns(state)) {
+            return AdoptionProgress.force(new DecisionContext(state, seen, now, ids), command);
+        }
         var readable = command.candidate()
                 .filter(id -> command.force() && state.isLedBy(id) && !state.isStandby())
                 .flatMap(id -> seen.node(id).storage().damage())

@@ -182,24 +182,28 @@ public final class ClusterReactions {
         return LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now);
     }
 
-    /** The first leader takes an epoch that etcd has not seen, so etcd has to have answered. */
+    /** The first leader takes an epoch that etcd has not seen, so etcd has to have answered. A member that has not reported may have data. */
     private Reaction bootstrap() {
-        var primary = state.instances().values().stream()
-                .map(instance -> instance.spec())
-                .filter(spec -> spec.role() == DeclaredRole.PRIMARY)
-                .findFirst();
-        if (primary.isEmpty()) {
-            return Reaction.none();
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
         }
-        return switch (seen.key()) {
-            case LeaderKey.Unknown u -> new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
-            case LeaderKey.Held h -> Reaction.of(bootstrapOf(primary.get().id()));
-            case LeaderKey.Absent a -> Reaction.of(bootstrapOf(primary.get().id()));
-        };
+        return new FoundCluster(state, seen, now).silent().isEmpty()
+                ? bootstrapOf(new DecisionContext(state, seen, now, ids))
+                        .map(Reaction::of)
+                        .orElseGet(Reaction::none)
+                : Reaction.none();
     }
 
-    private BootstrapStarted bootstrapOf(io.matriarch.protocol.id.InstanceId primary) {
-        return new BootstrapStarted(ids.next(), nextEpoch(), primary, now);
+    /** Empty if no instance is declared primary. */
+    static Optional<BootstrapStarted> bootstrapOf(DecisionContext context) {
+        return context.state().instances().values().stream()
+                .filter(instance -> instance.spec().role() == DeclaredRole.PRIMARY)
+                .findFirst()
+                .map(primary -> new BootstrapStarted(
+                        context.ids().next(),
+                        context.seen().nextAfter(context.state().epoch()),
+                        primary.id(),
+                        context.now()));
     }
 
     private Reaction withLeader(Leadership leader) {

@@ -4,6 +4,7 @@ import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -20,11 +21,17 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.discard.FoundHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.LastLeader;
+import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -46,10 +53,52 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
         var reported = reports()
                 .flatMap(report -> report.heldEpoch().map(epoch -> new Claim(report.instance(), epoch)).stream());
         var journaled = state.leader().map(leader -> new Claim(leader.instance(), leader.epoch()));
-        return Stream.of(recorded.stream(), reported, journaled.stream())
+        var remembered = remembered()
+                .filter(last -> state.instance(last.instance()).isPresent())
+                .map(last -> new Claim(last.instance(), last.epoch()));
+        return Stream.of(recorded.stream(), reported, journaled.stream(), remembered)
                 .flatMap(claims -> claims)
                 .filter(claim -> !claim.epoch().equals(Epoch.NONE))
                 .reduce((best, next) -> best.epoch().isBefore(next.epoch()) ? next : best);
+    }
+
+    /** A member that returns from another history does not depose a leader on which the journal and etcd agree. */
+    private Stream<LastLeader> remembered() {
+        var isServing = state.leader()
+                .filter(leader -> seen.isHeldBy(leader.instance()))
+                .isPresent();
+        return isServing
+                ? Stream.empty()
+                : lastLeaders()
+                        .filter(last -> state.system()
+                                .map(last.givenUp().system()::equals)
+                                .orElse(true));
+    }
+
+    private Stream<LastLeader> lastLeaders() {
+        return reports().flatMap(report -> lastLeader(report).stream());
+    }
+
+    static Optional<LastLeader> lastLeader(AgentReport report) {
+        return report.storage().flatMap(StorageReport::lastLeader);
+    }
+
+    /** An instance that is no member, and has led after {@code epoch}. */
+    Optional<String> lastLeaderOutside(Epoch epoch) {
+        return Stream.concat(
+                        JournalGap.lastHolder(seen).filter(_ -> epoch.isBefore(epochInEtcd())).stream(),
+                        lastLeaders()
+                                .filter(last -> epoch.isBefore(last.epoch()))
+                                .map(last -> last.instance().value()))
+                .filter(name -> member(name).isEmpty())
+                .findFirst();
+    }
+
+    /** The members that have not reported what data they have. */
+    List<InstanceId> silent() {
+        return state.instances().keySet().stream()
+                .filter(id -> report(id).isEmpty())
+                .toList();
     }
 
     Optional<InstanceId> member(String name) {
@@ -58,7 +107,7 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 .findFirst();
     }
 
-    private Epoch epochInEtcd() {
+    Epoch epochInEtcd() {
         return switch (seen.key()) {
             case LeaderKey.Held held -> held.epoch();
             case LeaderKey.Absent absent -> absent.epoch();
@@ -104,13 +153,29 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
         return reports().filter(report -> report.postgres().system().equals(Optional.of(system)));
     }
 
-    ClusterAdopted adopted(Claim leader, SystemIdentifier system, Timeline timeline) {
+    /** @param isForced whether an operator has consented to go on without members that may have a later history */
+    ClusterAdopted adopted(Claim leader, SystemIdentifier system, Timeline timeline, boolean isForced) {
         var newer = JournalGap.newerConfiguration(state, seen);
-        var upstream = upstream(leader.instance());
+        var last = lastLeaders()
+                .filter(known -> known.givenUp().system().equals(system)
+                        && !leader.epoch().isBefore(known.epoch()))
+                .filter(known -> state.leader()
+                        .filter(own -> known.epoch().isBefore(own.epoch()))
+                        .isEmpty())
+                .max(Comparator.comparing(LastLeader::epoch)
+                        .thenComparing(known -> known.givenUp().ranges().size()));
+        var upstream = isPromoted(leader.instance(), last.stream())
+                ? Optional.<UpstreamSpec>empty()
+                : state.settings().inside().upstream().or(state::upstream);
+        var evidence = evidence();
+        if (isForced) {
+            evidence.add(new Evidence.OrderedByOperator(true, now));
+        }
+        var epoch = needsNewEpoch(leader) ? highestEpoch(leader).next() : leader.epoch();
         return new ClusterAdopted(
                 leader.instance(),
-                leader.epoch(),
-                JournalGap.highestEpoch(state, seen),
+                epoch,
+                Collections.max(List.of(epoch, highestEpoch(leader))),
                 system,
                 timeline,
                 upstream.isPresent() ? Optional.empty() : spentTimeline(leader, system, timeline),
@@ -121,18 +186,57 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 newer.map(NewerConfiguration::handsOff).orElse(state.handsOff().isPresent()),
                 unfinished(),
                 replacesUntil(),
-                evidence(),
+                evidence,
+                history(last.map(LastLeader::givenUp).stream()),
                 now);
     }
 
-    /** A standby cluster whose leader accepts writes was promoted meanwhile. */
-    private Optional<UpstreamSpec> upstream(InstanceId leader) {
-        var isPromoted = report(leader)
-                .filter(report -> report.postgres().mayBeWritable())
-                .isPresent();
-        return isPromoted
-                ? Optional.empty()
-                : state.settings().inside().upstream().or(state::upstream);
+    /** A removal may have stopped it in a later epoch than its own. */
+    private boolean needsNewEpoch(Claim leader) {
+        return state.leader().isEmpty()
+                && report(leader.instance())
+                        .filter(report ->
+                                report.postgres().isStopped() && leader.epoch().isBefore(report.accepted()))
+                        .isPresent();
+    }
+
+    private Epoch highestEpoch(Claim leader) {
+        return Collections.max(List.of(JournalGap.highestEpoch(state, seen), leader.epoch()));
+    }
+
+    /**
+     * A standby cluster whose leader accepts writes was promoted meanwhile. So was one of an old journal whose members have written since, even if
+     * they are down now. Where an {@code apply} has just declared the upstream, those members keep what it lacks, unless their
+     * primary is unreachable and so may still be writing.
+     */
+    private boolean isPromoted(InstanceId leader, Stream<LastLeader> last) {
+        var server = report(leader).map(AgentReport::postgres);
+        // Two sites that have changed places have a record of their direction.
+        var isOldJournal =
+                state.leader().isPresent() && SiteRecord.of(state.settings()).generation() == 0;
+        return server.filter(PostgresReport::mayBeWritable).isPresent()
+                || ((isOldJournal || (state.leader().isEmpty() && server.isEmpty()))
+                        && last.anyMatch(LastLeader::writable))
+                || (isOldJournal
+                        && server.filter(FoundCluster::hasDataOfPrimary).isPresent());
+    }
+
+    /** A stopped server reports a role only if it was a standby. */
+    static boolean hasDataOfPrimary(PostgresReport server) {
+        var isDown = server.state() == ServerState.STOPPED || server.state() == ServerState.CRASHED;
+        return server.mayBeWritable()
+                || (isDown && server.system().isPresent() && server.role().isEmpty());
+    }
+
+    private Optional<FoundHistory> history(Stream<GivenUp> remembered) {
+        var rebuilds = reports()
+                .filter(_ -> state.leader().isEmpty())
+                .flatMap(report -> report.storage().map(StorageReport::rebuilds).orElse(List.of()).reversed().stream()
+                        .limit(1)
+                        .map(rebuild -> new FoundHistory.PastRebuild(report.instance(), rebuild.id())))
+                .toList();
+        return Optional.of(new FoundHistory(remembered.findFirst(), rebuilds))
+                .filter(history -> history.givenUp().isPresent() || !rebuilds.isEmpty());
     }
 
     /**
@@ -140,7 +244,7 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
      * number. A skipped number does no harm; one that is used twice does.
      */
     private Optional<Timeline> spentTimeline(Claim leader, SystemIdentifier system, Timeline timeline) {
-        var highestEpoch = JournalGap.highestEpoch(state, seen).value();
+        var highestEpoch = highestEpoch(leader).value();
         var known = state.leader().filter(_ -> state.system().equals(Optional.of(system)));
         var sinceJournal = known.map(
                         last -> state.spentTimeline().orElse(last.timeline()).value()
@@ -155,9 +259,14 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
         return highest > timeline.value() ? Optional.of(new Timeline(highest)) : Optional.empty();
     }
 
-    private StandbySet standbys(Claim leader) {
+    StandbySet standbys(Claim leader) {
         return seen.standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
+                .map(set -> state.instances().keySet().containsAll(set.standbys())
+                        ? set
+                        : state.quorumOf(set.standbys().stream()
+                                .filter(state.instances()::containsKey)
+                                .toList()))
                 .orElse(StandbySet.NONE);
     }
 

@@ -118,7 +118,13 @@ final class InstanceRows {
                                                 .pageDamage()
                                                 .map(found -> "damaged pages: " + found.what())
                                                 .orElse(""),
-                                        note(node, isBeingBuilt(state, node)).orElseGet(() -> calling(state, instance)))
+                                        instance.spec().role() == DeclaredRole.PRIMARY
+                                                ? node.reportedAt()
+                                                        .flatMap(
+                                                                at -> AdoptionProgress.beforeBootstrap(state, seen, at))
+                                                        .orElse("")
+                                                : "",
+                                        note(state, node).orElseGet(() -> calling(state, instance)))
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
@@ -225,9 +231,10 @@ final class InstanceRows {
                                         && other.since().isAfter(lately)));
     }
 
-    private static Optional<String> note(NodeView node, boolean beingBuilt) {
+    private static Optional<String> note(ClusterState state, NodeView node) {
+        var beingBuilt = isBeingBuilt(state, node);
         var activity = node.report().flatMap(AgentReport::activity).map(InstanceRows::describe);
-        var ailment = storage(node)
+        var ailment = storage(state, node)
                 .or(() -> node.report()
                         .flatMap(AgentReport::ailment)
                         .filter(found -> !beingBuilt || found != AgentReport.Ailment.LAG_ON_RECORD)
@@ -255,11 +262,11 @@ final class InstanceRows {
         };
     }
 
-    private static Optional<String> storage(NodeView node) {
+    private static Optional<String> storage(ClusterState state, NodeView node) {
         return node.report()
                 .flatMap(report -> node.storage()
                         .kept()
-                        .map(wal -> StorageReport.whyKept(report.instance(), wal))
+                        .map(wal -> StorageReport.whyKept(report.instance(), wal, state.isStandby()))
                         .or(() -> node.storage()
                                 .damage()
                                 .map(damage -> damage.sentence()

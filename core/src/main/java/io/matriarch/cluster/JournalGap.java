@@ -15,7 +15,18 @@ final class JournalGap {
 
     /** Whether nothing may be decided from {@code state} until the cluster is adopted. */
     static boolean exists(ClusterState state, Observations seen) {
-        return needsInventory(state, seen) || state.epoch().isBefore(highestEpoch(state, seen));
+        return needsInventory(state, seen)
+                || state.epoch().isBefore(highestEpoch(state, seen))
+                || hasEarlierData(state, seen);
+    }
+
+    private static boolean hasEarlierData(ClusterState state, Observations seen) {
+        return EarlierData.concerns(state)
+                && state.instances().keySet().stream()
+                        .anyMatch(id -> seen.node(id)
+                                .word()
+                                .flatMap(report -> report.postgres().system())
+                                .isPresent());
     }
 
     /** Whether the declaration is outdated too, which only {@code apply} can repair. */

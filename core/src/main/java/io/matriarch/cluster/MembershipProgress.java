@@ -13,6 +13,9 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.evidence.QuarantinedWal;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.Rebuild;
+import io.matriarch.protocol.internal.StorageReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +50,7 @@ final class MembershipProgress {
                             node.postgres()
                                     .flatMap(PostgresReport::quarantined)
                                     .filter(wal -> isOfThisAbsence(wal, instance, timings)),
+                            lastRebuiltIn(node.storage()),
                             now));
         }
         return instance.membership() == Membership.JOINED
@@ -54,6 +58,15 @@ final class MembershipProgress {
                         && isOutOfTouch(state, seen, node, timings, now)
                 ? Optional.of(new InstanceLost(instance.id(), describe(node), now))
                 : Optional.empty();
+    }
+
+    /** An agent that remembers its leader also reports its rebuilds. */
+    private static Optional<Epoch> lastRebuiltIn(StorageReport storage) {
+        return storage.lastLeader()
+                .map(_ -> storage.rebuilds().stream()
+                        .filter(rebuild -> rebuild.method() != Rebuild.Method.KEEP)
+                        .map(Rebuild::epoch)
+                        .reduce(Epoch.NONE, (_, later) -> later));
     }
 
     /** A short break, the time that followers take to find a new leader, and what the leader's agent could not confirm: all that is no loss. */

@@ -9,6 +9,7 @@ import io.matriarch.cluster.internal.Requested;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 record OutdatedJournalOperation(DecisionContext context, String obstacle) implements Operation {
 
     private static final Duration EXPECTED = Duration.ofMinutes(2);
+    private static final String UNREACHABLE_COMMITS =
+            "any commit that no reachable member has; the other members keep their data";
 
     /** An adoption takes an epoch above etcd's by itself. */
     static Stream<OutdatedJournalOperation> in(DecisionContext context) {
@@ -80,7 +83,22 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
     }
 
     @Override
+    public List<Exit> otherExits() {
+        return List.of(new Exit(
+                new ClusterCommand.Failover(Optional.empty(), true),
+                "matriarch failover %s --force".formatted(context.state().name()),
+                UNREACHABLE_COMMITS));
+    }
+
+    @Override
     public Optional<Ending> answer(ClusterCommand command) {
+        if (command instanceof ClusterCommand.Failover consent
+                && consent.force()
+                && EarlierData.concerns(context.state())) {
+            return AdoptionProgress.force(context, consent) instanceof Decision.Accepted(var operation, var events)
+                    ? Optional.of(new Ending(operation, events, UNREACHABLE_COMMITS))
+                    : Optional.empty();
+        }
         return command instanceof ClusterCommand.RemoveCluster(var deleteData) && !deleteData
                 ? force()
                 : Optional.empty();

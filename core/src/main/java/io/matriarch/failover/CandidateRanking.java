@@ -201,7 +201,9 @@ public record CandidateRanking(
         if (!instance.spec().mayLead()) {
             return Optional.of("tagged nofailover");
         }
-        if (instance.membership() == Membership.EXPECTED) {
+        var isChosenCopy =
+                bar.mayLackBytes() == Long.MAX_VALUE && node.storage().kept().isPresent();
+        if (instance.membership() == Membership.EXPECTED && !isChosenCopy) {
             return Optional.of("has never been seen streaming and caught up");
         }
         if (instance.task().isPresent()) {

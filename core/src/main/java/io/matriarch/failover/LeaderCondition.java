@@ -142,7 +142,8 @@ public sealed interface LeaderCondition {
         if (leads(state, report) && !deserted && !full) {
             return new Well();
         }
-        if (isBeingRestarted(state, leader, seen, timings, now) && !hasLostItsLease(report, seen, timings, now)) {
+        if ((isBeingRestarted(state, leader, seen, timings, now) || isBeingCloned(state, leader))
+                && !hasLostItsLease(report, seen, timings, now)) {
             return new Working();
         }
         // Its members have the same WAL, so the next leader would have to do the same.
@@ -181,6 +182,15 @@ public sealed interface LeaderCondition {
             case STOPPING -> Trouble.ENDING;
             case RUNNING, STARTING, ABSENT, INITIALIZING, CLONING, REWINDING, STOPPED, CRASHED -> Trouble.ON_ITS_WAY;
         };
+    }
+
+    /** The leader of a standby cluster may be reinitialized. */
+    private static boolean isBeingCloned(ClusterState state, Leadership leader) {
+        return state.isStandby()
+                && state.instance(leader.instance())
+                        .flatMap(instance -> instance.task())
+                        .filter(task -> task.kind() == TaskKind.REINIT)
+                        .isPresent();
     }
 
     /** Another orchestrator may have begun that, by another clock: so it counts from when this one began at the earliest. */

@@ -39,10 +39,14 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.StorageReport;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.LastLeader;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RestartPlan;
 import io.matriarch.protocol.spec.RestartScope;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,6 +61,8 @@ final class AdoptionProgressTest {
 
     private static final SystemIdentifier SYSTEM = new SystemIdentifier("7268616322854375442");
     private static final Epoch FOURTH = new Epoch(4);
+    private static final LeaderKey EMPTY_ETCD =
+            new LeaderKey.Absent(Epoch.NONE, 1, Optional.empty(), 0, Optional.empty(), Optional.empty());
     private static final Instant START = Instant.parse("2026-02-01T00:00:00Z");
 
     private final List<ClusterEvent> recorded = new ArrayList<>();
@@ -79,8 +85,7 @@ final class AdoptionProgressTest {
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
                 .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty())
-                        .continuing(
-                                Optional.of(new RecordedHistory(new Timeline(4), Optional.empty(), Optional.empty()))));
+                        .continuing(Optional.of(RecordedHistory.of(new Timeline(4), GivenUp.nothing(SYSTEM)))));
         assertThat(state.replacesUntil()).contains(now);
     }
 
@@ -244,8 +249,8 @@ final class AdoptionProgressTest {
     }
 
     @Test
-    void aPrimaryThatWasLostWithTheJournalIsReplacedByTheUsualFailover() {
-        apply(Scene.declaration());
+    void aPrimaryThatAnOldJournalDoesNotKnowIsReplacedByTheUsualFailover() {
+        oldJournal();
         etcd(released(2));
         for (var second = 0; second < 40 && state.change().isEmpty(); second++) {
             report(1, FOURTH, ServerRole.STANDBY, 4);
@@ -257,6 +262,132 @@ final class AdoptionProgressTest {
         assertThat(adoption().evidence()).anyMatch(Evidence.AgentUnreachable.class::isInstance);
         assertThat(state.change().orElseThrow().epoch()).isEqualTo(new Epoch(5));
         assertThat(TimelineNumbers.reserved(state)).contains(new Timeline(5));
+    }
+
+    @Test
+    void anEmptyJournalWaitsForTheLastPrimaryUntilAnOperatorConsents() {
+        apply(Scene.declaration());
+        etcd(released(2));
+        stopped(1, 1, "0/9000000", remembers(1, 1));
+        stopped(3, 4, "0/5000000", remembers(2, 4));
+        after(Duration.ofMinutes(5));
+        stopped(3, 4, "0/5000000", remembers(2, 4));
+
+        assertThat(recorded).isEmpty();
+        assertThat(note(1))
+                .contains(
+                        "pg-test-2, which may have a later history",
+                        "matriarch failover pg-test --force",
+                        "without any commit");
+        assertThat(decide(new ClusterCommand.Failover(Optional.empty(), false))).isInstanceOf(Decision.Refused.class);
+
+        accept(new ClusterCommand.Failover(Optional.empty(), true));
+
+        assertThat(adoption().leader()).isEqualTo(instance(3));
+        assertThat(adoption().evidence()).anyMatch(Evidence.OrderedByOperator.class::isInstance);
+        assertThat(state.givenUp().orElseThrow().from(new Timeline(1))).isPresent();
+        assertThat(state.givenUp().orElseThrow().from(new Timeline(4)))
+                .as("the absent primary's timeline")
+                .isEmpty();
+    }
+
+    @Test
+    void aConsentToAStaleMemberGivesUpNoneOfTheLaterHistory() {
+        apply(Scene.declaration());
+        etcd(released(2));
+        stopped(1, 1, "0/9000000", remembers(1, 1));
+        stopped(3, 4, "0/5000000", remembers(2, 4));
+        after(Duration.ofMinutes(5));
+
+        accept(new ClusterCommand.Failover(Optional.of(instance(1)), true));
+
+        assertThat(adoption().leader()).isEqualTo(instance(1));
+        assertThat(state.givenUp()).isEmpty();
+        assertThat(state.spentTimeline().orElseThrow()).isGreaterThan(new Timeline(4));
+    }
+
+    @Test
+    void aClusterThatWasRemovedWithItsDataIsAdoptedAndNotBootstrapped() {
+        oldJournal();
+        state = state.evolve(new ClusterRemovalStarted(new OperationId("remove"), false, now))
+                .evolve(new ClusterRemoved(new OperationId("remove"), false, now));
+        apply(Scene.declaration());
+        etcd(EMPTY_ETCD);
+        stopped(1, 1, "0/9000000", remembers(1, 1));
+        after(Duration.ofMinutes(5));
+        assertThat(recorded).as("with an empty etcd, any member may be ahead").isEmpty();
+
+        stopped(3, 4, "0/5000000", remembers(2, 4));
+        stopped(2, 4, "0/5000000", remembers(2, 4));
+
+        assertThat(recorded).noneMatch(BootstrapStarted.class::isInstance);
+        assertThat(adoption().leader()).isEqualTo(instance(2));
+    }
+
+    @Test
+    void aStalePrimaryThatHoldsTheKeyOfAnEmptiedEtcdIsNotAdopted() {
+        apply(Scene.declaration());
+        etcd(held(1, new Epoch(1)));
+        report(1, new Epoch(1), ServerRole.PRIMARY, 1);
+        stopped(2, 4, "0/5000000", remembers(2, 4));
+        stopped(3, 4, "0/5000000", remembers(2, 4));
+
+        assertThat(adoption().leader()).isEqualTo(instance(2));
+    }
+
+    @Test
+    void dataOfAnEarlierReleaseAreComparedByTimelineAndPosition() {
+        apply(Scene.declaration());
+        etcd(held(1, new Epoch(1)));
+        report(1, new Epoch(1), ServerRole.PRIMARY, 1);
+        stopped(2, 4, "0/4000000", Optional.empty());
+        stopped(3, 4, "0/5000000", Optional.empty());
+        after(Duration.ofSeconds(10));
+
+        assertThat(adoption().leader()).isEqualTo(instance(3));
+        assertThat(adoption().epoch()).isEqualTo(new Epoch(5));
+    }
+
+    @Test
+    void anInventoryWithoutTheLastPrimaryIsNotAdopted() {
+        apply(Scene.declaration());
+        etcd(EMPTY_ETCD);
+        stopped(1, 1, "0/9000000", remembers(1, 1));
+        stopped(2, 4, "0/5000000", remembers(7, 4));
+        stopped(3, 4, "0/5000000", remembers(7, 4));
+        after(Duration.ofMinutes(5));
+
+        assertThat(recorded).isEmpty();
+        assertThat(note(1)).contains("pg-test-7, which is not in the inventory");
+    }
+
+    @Test
+    void aNewClusterIsBootstrappedWithoutAMemberOnlyOnConsent() {
+        apply(Scene.declaration());
+        etcd(EMPTY_ETCD);
+        for (var second = 0; second < 60; second++) {
+            report(1, Epoch.NONE, PostgresReport.of(ServerState.ABSENT));
+            report(2, Epoch.NONE, PostgresReport.of(ServerState.ABSENT));
+            after(Duration.ofSeconds(1));
+        }
+        assertThat(recorded).isEmpty();
+        assertThat(note(1)).contains("pg-test-3, which may have data of this cluster", "--force");
+
+        accept(new ClusterCommand.Failover(Optional.empty(), true));
+
+        assertThat(recorded).singleElement().isInstanceOf(BootstrapStarted.class);
+    }
+
+    @Test
+    void anOldJournalOfAStandbyClusterAdoptsItAsPromotedAlthoughItsPrimaryIsDown() {
+        state = Scene.aStandbyClusterOf(new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432))
+                .state();
+        etcd(released(2));
+        stopped(1, 4, "0/5000000", remembers(2, 4));
+        stopped(3, 4, "0/5000000", remembers(2, 4));
+        after(Duration.ofSeconds(10));
+
+        assertThat(adoption().upstream()).isEmpty();
     }
 
     @Test
@@ -360,6 +491,63 @@ final class AdoptionProgressTest {
                         List.of(),
                         Optional.empty(),
                         Optional.empty()));
+    }
+
+    private static Optional<LastLeader> remembers(int leader, int epoch) {
+        var givenUp = epoch == 1
+                ? GivenUp.nothing(SYSTEM)
+                : GivenUp.nothing(SYSTEM).withTail(new Timeline(1), Lsn.parse("0/3000000"));
+        return Optional.of(new LastLeader(
+                instance(leader), new Epoch(epoch), true, Optional.of(new Timeline(epoch)), givenUp, false));
+    }
+
+    /** A stopped standby whose agent has accepted the epoch with the number of its timeline. */
+    private void stopped(int seq, int timeline, String end, Optional<LastLeader> last) {
+        var server = new PostgresReport(
+                ServerState.STOPPED,
+                Optional.of(ServerRole.STANDBY),
+                Optional.of(SYSTEM),
+                Optional.of(new Timeline(timeline)),
+                Optional.of(Lsn.parse(end)),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
+        var storage = new StorageReport(Optional.empty(), Optional.empty(), false, List.of(), Optional.empty(), last);
+        var report = new AgentReport(
+                1,
+                instance(seq),
+                new Epoch(timeline),
+                server,
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                storage.unlessEmpty(),
+                Optional.empty());
+        seen = seen.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
+        react();
+    }
+
+    private String note(int seq) {
+        return InstanceRows.of(state, seen).get(seq - 1).note().orElseThrow();
+    }
+
+    private void accept(ClusterCommand command) {
+        for (var event : ((Decision.Accepted) decide(command)).events()) {
+            recorded.add(event);
+            state = state.evolve(event);
+        }
     }
 
     private void report(int seq, Epoch accepted, PostgresReport server) {

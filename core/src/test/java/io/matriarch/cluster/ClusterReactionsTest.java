@@ -6,6 +6,7 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.SharedWal;
@@ -74,14 +75,21 @@ class ClusterReactionsTest {
                 .isInstanceOf(LeaderSuspected.class);
     }
 
+    private static Scene withEmptyHosts(Scene scene) {
+        for (var seq = 1; seq <= 3; seq++) {
+            scene.attached(seq).report(seq, PostgresReport.of(PostgresReport.ServerState.ABSENT), Optional.empty());
+        }
+        return scene;
+    }
+
     @Test
     void doesNotBootstrapBeforeEtcdHasAnswered() {
-        assertThat(aDeclaredCluster().react().recorded()).isEmpty();
+        assertThat(withEmptyHosts(aDeclaredCluster()).react().recorded()).isEmpty();
     }
 
     @Test
     void bootstrapsTheDeclaredPrimaryInTheFirstEpochThatEtcdHasNotSeen() {
-        var scene = aDeclaredCluster().leaseRunsOut().react();
+        var scene = withEmptyHosts(aDeclaredCluster().leaseRunsOut()).react();
         assertThat(scene.recorded()).singleElement().isInstanceOf(BootstrapStarted.class);
         assertThat(Assignments.of(scene.state(), instance(1)))
                 .contains(new Assignment.Lead(new Epoch(1), true, Optional.empty(), Optional.empty()));
@@ -90,10 +98,8 @@ class ClusterReactionsTest {
 
     @Test
     void completesTheBootstrapAndLetsTheOthersFollow() {
-        var scene = aDeclaredCluster()
-                .leaseRunsOut()
+        var scene = withEmptyHosts(aDeclaredCluster().leaseRunsOut())
                 .react()
-                .attached(1)
                 .primaryAt(1, "0/1500000")
                 .react();
         assertThat(scene.state().isLedBy(instance(1))).isTrue();

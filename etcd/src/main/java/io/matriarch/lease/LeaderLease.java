@@ -105,8 +105,18 @@ public interface LeaderLease extends AutoCloseable {
 
     /** How taking the key went. */
     sealed interface Acquisition {
-        /** The key is ours, and this is what is recorded of the standbys. */
-        record Taken(LeaseHandle lease, Optional<StoredStandbys> standbys) implements Acquisition {
+        /**
+         * The key is ours, and this is what is recorded of the standbys.
+         *
+         * @param etcdWasEmpty whether it had no epoch on record, and so could not have refused a stale one
+         */
+        record Taken(LeaseHandle lease, Optional<StoredStandbys> standbys, boolean etcdWasEmpty)
+                implements Acquisition {
+
+            /** From an etcd that had an epoch on record. */
+            public Taken(LeaseHandle lease, Optional<StoredStandbys> standbys) {
+                this(lease, standbys, false);
+            }
             /** With no standbys recorded. */
             public Taken(LeaseHandle lease) {
                 this(lease, Optional.empty());

@@ -99,7 +99,10 @@ public final class LeaseProtocol {
                     yield end(new Acquisition.Taken(
                             lease,
                             standbys.map(set -> new StoredStandbys(set, answer.revision()))
-                                    .or(seen::storedStandbys)));
+                                    .or(seen::storedStandbys),
+                            seen.recorded()
+                                    .filter(last -> last.epoch().equals(Epoch.NONE))
+                                    .isPresent()));
                 }
                 yield takeAgain(LeaderTransactions.snapshot(answer), lease, claim, round);
             }

@@ -375,6 +375,10 @@ public final class ClusterActor
     private ReplyEffect<ClusterEvent, ClusterState> onAccepted(
             ClusterState state, Execute execute, Decision.Accepted accepted) {
         if (execute.command() instanceof ClusterCommand.Apply(var spec)) {
+            if (state.lifecycle() == Lifecycle.REMOVED) {
+                // The hosts may have changed in any way since their last reports.
+                List.copyOf(seen.nodes().keySet()).forEach(id -> seen = seen.without(id));
+            }
             seen = seen.applied(spec, clock.instant());
             // Somebody may have changed by hand what was declared before. After a restart of ours agents are told
             // anyway.

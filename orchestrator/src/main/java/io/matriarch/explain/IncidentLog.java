@@ -136,7 +136,8 @@ public final class IncidentLog {
                         .filter(incident -> incident.before().system().equals(state.system()))
                         .filter(incident -> incident.ends(wal.timeline()))
                         .findFirst()
-                        .or(() -> last().filter(_ -> wal.beyondDecision())))
+                        .or(() -> last().filter(incident -> wal.beyondDecision()
+                                && !incident.first().event().at().isBefore(since))))
                 .map(incident -> keeping.getOrDefault(instance, incident))
                 .ifPresent(incident -> {
                     incident.rebuilt(instance, rebuild);

@@ -2,6 +2,7 @@ package io.matriarch.explain;
 
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.LeaderPromoted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -54,6 +55,16 @@ final class IncidentLoss {
         if (promotions.isEmpty()) {
             return none(events.isOpen() ? "none so far" : "none");
         }
+        if (promotions.size() == 1 && hasRejoinedWhole(events, promotions.getFirst())) {
+            return new Incident.Loss(
+                    Optional.of(0L),
+                    Optional.of(0L),
+                    Optional.of(0L),
+                    Optional.of(0L),
+                    Optional.of(true),
+                    "none: %s had all WAL, and %s rejoined without discarding any"
+                            .formatted(promotions.getFirst().to(), events.oldPrimary()));
+        }
         var losses = promotions.stream()
                 .flatMap(promotion -> atDecision(promotion).stream())
                 .toList();
@@ -65,6 +76,17 @@ final class IncidentLoss {
                         .mapToLong(loss -> loss.atMostBytes().orElseThrow())
                         .sum());
         return measured(events, new PossibleLoss(known, atMost));
+    }
+
+    /** An old primary that streams without a rewind or clone has no WAL that its successor lacks. */
+    private static boolean hasRejoinedWhole(IncidentEvents events, FailoverStarted promotion) {
+        return events.rebuilds().values().stream()
+                        .allMatch(rebuild ->
+                                rebuild.wal().flatMap(DiscardedWal::commits).equals(Optional.of(0L)))
+                && events.rejoin().map(Step::event).orElse(null) instanceof InstanceJoined joined
+                && joined.lastRebuiltIn()
+                        .filter(epoch -> epoch.isBefore(promotion.epoch()))
+                        .isPresent();
     }
 
     /** A demoted site has WAL to discard only if the other one was promoted by force. */

@@ -80,7 +80,6 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
-import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -423,7 +422,9 @@ public final class EventSentences {
             case KEEP ->
                 instance + " "
                         + rebuild.wal()
-                                .map(wal -> StorageReport.whyKept(instance, wal))
+                                .map(wal ->
+                                        "keeps its data: %s lacks %s, which no decision gave up; `matriarch list` shows the choices"
+                                                .formatted(rebuild.source(), wal.words()))
                                 .orElse("keeps its data");
         };
     }

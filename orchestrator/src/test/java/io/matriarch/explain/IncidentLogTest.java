@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.DiskStageReached;
+import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceTaskStarted;
@@ -245,6 +246,29 @@ class IncidentLogTest {
         assertThat(loss.withinRpo()).contains(false);
         assertThat(explanation.quarantine().getFirst().command())
                 .contains("pg_waldump --path='/q/it'\\''s' --timeline=1 --start=0/3008000 --end=0/4000000");
+    }
+
+    @Test
+    void anOldPrimaryThatRejoinsWithoutARebuildHasLostNothing() {
+        var loss = incident(Failures.failover().happened(rejoinedAfterRebuildIn(1)))
+                .loss();
+
+        assertThat(loss.text()).isEqualTo("none: pg-test-2 had all WAL, and pg-test-1 rejoined without discarding any");
+        assertThat(loss.withinRpo()).contains(true);
+        assertThat(incident(Failures.failover().happened(rejoinedAfterRebuildIn(2)))
+                        .loss()
+                        .withinRpo())
+                .isEmpty();
+    }
+
+    private static InstanceJoined rejoinedAfterRebuildIn(long epoch) {
+        return new InstanceJoined(
+                Scene.instance(1),
+                new Timeline(2),
+                "streaming from the leader",
+                Optional.empty(),
+                Optional.of(new Epoch(epoch)),
+                START.plusSeconds(90));
     }
 
     @Test

@@ -173,7 +173,8 @@ final class Installation {
         var rules = AccessRules.of(
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
         files.configure(
-                home.data().resolve("postgresql.conf"), configuration.render(role) + DiskOverrides.include(home, role));
+                home.data().resolve("postgresql.conf"),
+                configuration.render(role) + GivenUpFile.include(home) + DiskOverrides.include(home, role));
         parameters.holds(List.copyOf(configuration.held(role).keySet()));
         files.configure(access(), hostBased(rules, settings));
         files.configure(

@@ -198,6 +198,20 @@ final class LeaderHistory implements AutoCloseable {
                 .orElse(false);
     }
 
+    /** The value of a parameter; empty where the server has none of that name. */
+    Sql.Answer<String> setting(String name) {
+        return sql.ask(ANSWER, connection -> {
+            try (var statement =
+                    connection.prepareStatement("SELECT coalesce(pg_catalog.current_setting(?, true), '')")) {
+                statement.setString(1, name);
+                try (var row = statement.executeQuery()) {
+                    row.next();
+                    return row.getString(1);
+                }
+            }
+        });
+    }
+
     Sql.Answer<Integer> majorVersion() {
         return sql.ask(READ, connection -> connection.getMetaData().getDatabaseMajorVersion());
     }

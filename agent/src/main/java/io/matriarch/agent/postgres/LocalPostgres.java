@@ -176,6 +176,7 @@ public final class LocalPostgres implements PostgresServer {
                 log,
                 new RecoveryProgress(postmaster, processes, waiting),
                 target -> replay.until(target, this.settings),
+                new LocalDiscards(home, wal, comparison, rejoining, new GivenUpFile(home, files, postmaster), waiting),
                 waiting);
         observing = new Sql(() -> superuser(), ticker);
         Thread.startVirtualThread(() -> {

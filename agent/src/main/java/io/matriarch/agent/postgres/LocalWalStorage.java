@@ -1,19 +1,18 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.DiscardRule;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
-import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.WalDamage;
-import io.matriarch.protocol.internal.WalPosition;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,6 +29,7 @@ record LocalWalStorage(
         ServerLog log,
         RecoveryProgress recovery,
         Function<Lsn, WalStorage.Replay> replay,
+        LocalDiscards discards,
         Waiting waiting)
         implements WalStorage {
     private static final Logger LOG = LoggerFactory.getLogger(LocalWalStorage.class);
@@ -39,7 +39,6 @@ record LocalWalStorage(
 
     private static final Duration FOR_REPAIR = Duration.ofSeconds(3);
     private static final Duration DOWNLOAD = Duration.ofSeconds(10);
-    private static final Duration SCAN = Duration.ofMinutes(1);
 
     @Override
     public WalStorage.Replay awaitReplay(Lsn target) {
@@ -179,92 +178,22 @@ record LocalWalStorage(
     }
 
     @Override
-    public WalStorage.Discard assess(Upstream upstream, Optional<RecordedHistory> recorded) {
-        try (var source = comparison.historyOf(upstream)) {
-            var answer = source.past();
-            if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs))) {
-                return new WalStorage.Discard.Unknown(upstream.instance() + ": " + answer.problem());
-            }
-            return assess(source, theirs, recorded);
-        }
+    public WalStorage.Discard assess(Upstream upstream, DiscardRule.Grounds grounds) {
+        return discards.assess(upstream, grounds);
     }
 
-    private WalStorage.Discard assess(LeaderHistory source, Fitness.Past theirs, Optional<RecordedHistory> recorded) {
-        try {
-            var survey = wal.survey();
-            var control = survey.control();
-            var ours = new Fitness.Past(control.system(), wal.history(), survey.end(), survey.wasStandby());
-            var fit = comparison.unlessForked(Fitness.of(ours, theirs), ours, theirs, source);
-            var applicable = fit instanceof Fit.OtherFork && isOfAnotherPromotion(ours, theirs, source, control)
-                    ? Optional.<RecordedHistory>empty()
-                    : recorded;
-            var discard = DiscardRule.assess(fit, ours, theirs, applicable, start -> firstRecordEnd(control, start));
-            return discard instanceof WalStorage.Discard.Known(var discarded, var _)
-                    ? new WalStorage.Discard.Known(
-                            fit instanceof Fit.Diverged && discarded.isPresent()
-                                    ? Optional.of(counted(discarded.get(), ours.history(), control))
-                                    : discarded,
-                            survey.damage())
-                    : discard;
-        } catch (IOException e) {
-            var discard = wal.lastNoted(theirs.system())
-                    .map(end -> discardedUpTo(end, theirs, recorded))
-                    .orElseGet(() -> new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
-            return discard instanceof WalStorage.Discard.Known known
-                    ? new WalStorage.Discard.Known(known.wal(), Optional.of("cannot read pg_wal: " + e))
-                    : discard;
-        }
+    @Override
+    public Outcome quarantine(DiscardedWal discarded) {
+        return discards.quarantine(discarded);
     }
 
-    /** A promotion by hand can take the primary's timeline ID at the same position. Then even the first records differ. */
-    private boolean isOfAnotherPromotion(
-            Fitness.Past ours, Fitness.Past theirs, LeaderHistory source, ControlFile control) throws IOException {
-        var first = firstRecordEnd(control, ours.history().begin())
-                .filter(_ -> ours.history().equals(theirs.history()));
-        return first.isPresent()
-                && comparison.unlessForked(
-                                new Fit.CanStream(),
-                                new Fitness.Past(ours.system(), ours.history(), first.get()),
-                                theirs,
-                                source)
-                        instanceof Fit.OtherFork;
+    @Override
+    public Outcome publish(Timeline timeline, GivenUp givenUp) {
+        return discards.publish(timeline, givenUp);
     }
 
-    /** By the noted position alone, on the assumption that it came there by the upstream's history. */
-    private static WalStorage.Discard discardedUpTo(
-            WalPosition end, Fitness.Past theirs, Optional<RecordedHistory> recorded) {
-        var earlier = theirs.history().ancestors().stream()
-                .filter(ancestor -> ancestor.timeline().compareTo(end.timeline()) < 0)
-                .toList();
-        var ours = new Fitness.Past(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
-        return DiscardRule.assess(Fitness.of(ours, theirs), ours, theirs, recorded, _ -> Optional.empty());
-    }
-
-    private Optional<Lsn> firstRecordEnd(ControlFile control, Lsn start) {
-        try {
-            return Optional.of(firstRecord(control, start).end()).filter(end -> !end.equals(start));
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        }
-    }
-
-    private DiscardedWal counted(DiscardedWal discarded, TimelineHistory history, ControlFile control) {
-        var commits = new LongSummaryStatistics();
-        try (var pages = new WalPages(home.data().resolve("pg_wal"), history, control)) {
-            return new WalRecords(
-                            pages,
-                            new WalCommits(
-                                    discarded.from(),
-                                    commit -> commits.accept(commit.lsn().value())))
-                    .endAfter(discarded.from(), waiting.deadline(SCAN))
-                    .filter(end -> end.isAtLeast(discarded.to()))
-                    .map(_ -> discarded.holding(
-                            commits.getCount(),
-                            Optional.of(new Lsn(commits.getMax())).filter(_ -> commits.getCount() > 0)))
-                    .orElse(discarded);
-        } catch (IOException e) {
-            LOG.warn("cannot count the transactions in the diverged WAL: {}", e.toString());
-            return discarded;
-        }
+    @Override
+    public Outcome relay(Timeline timeline, Upstream source) {
+        return discards.relay(timeline, source);
     }
 }

@@ -158,7 +158,7 @@ final class Rejoining {
     }
 
     /** @param isExact whether the timelines diverge at {@code fork}, rather than somewhere after it */
-    private Outcome keepTail(Lsn fork, Timeline timeline, boolean isExact) throws IOException {
+    Outcome keepTail(Lsn fork, Timeline timeline, boolean isExact) throws IOException {
         var segmentBytes = inspection.control().segmentBytes();
         var quarantine = new Quarantine(home.quarantine(), files);
         var now = clock.instant();

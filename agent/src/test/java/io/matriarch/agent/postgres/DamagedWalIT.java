@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.DiscardRule;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -116,12 +118,17 @@ class DamagedWalIT {
     }
 
     private static DiscardedWal discarded(Herd.Animal member, Herd.Animal primary, int timeline, Lsn reliedOn) {
+        var nothing = GivenUp.nothing(
+                ((PostgresServer.DataDirectory.Present) member.server().inspect()).system());
+        var givenUp = timeline == 1 ? nothing : nothing.withTail(new Timeline(timeline - 1), reliedOn);
         return ((WalStorage.Discard.Known) member.server()
                         .storage()
                         .assess(
                                 primary.asUpstream(),
-                                Optional.of(new RecordedHistory(
-                                        new Timeline(timeline), Optional.of(reliedOn), Optional.empty()))))
+                                new DiscardRule.Grounds(
+                                        Optional.of(RecordedHistory.of(new Timeline(timeline), givenUp)),
+                                        Optional.empty(),
+                                        false)))
                 .wal()
                 .orElseThrow();
     }
@@ -350,7 +357,7 @@ class DamagedWalIT {
     }
 
     @Test
-    void walOfAPromotionByHandWithTheSameTimelineIdMayBeDiscarded() {
+    void walOfAPromotionByHandWithTheSameTimelineIdMayBeDiscardedUnlessItHasACommit() {
         try (var herd = Herd.streaming(3)) {
             var primary = herd.member(2);
             var other = herd.member(3);
@@ -360,13 +367,18 @@ class DamagedWalIT {
                 awaitReplay(member, fork);
                 assertDone(member.server().promote(Herd.LIMIT));
             }
+            assertDone(other.server().stop(Herd.LIMIT));
+            assertThat(discarded(other, primary, 2, fork).beyondDecision()).isFalse();
+
+            assertDone(other.server().startPrimary());
+            awaitState(other, ServerState.RUNNING);
             insert(other);
             assertDone(other.server().stop(Herd.LIMIT));
             assertDone(other.server().startAlone());
             awaitState(other, ServerState.RUNNING);
             assertDone(other.server().stop(Herd.LIMIT));
 
-            assertThat(discarded(other, primary, 2, fork).beyondDecision()).isFalse();
+            assertThat(discarded(other, primary, 2, fork).beyondDecision()).isTrue();
         }
     }
 

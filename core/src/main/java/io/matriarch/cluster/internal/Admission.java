@@ -251,8 +251,8 @@ public enum Admission {
     private static Admission duringOutdatedJournal(Requested requested) {
         return switch (requested) {
             case ABORT, APPLY, ADOPT -> ALLOWED;
-            case REMOVE_CLUSTER -> BY_PHASE;
-            case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, FAILOVER, PAUSE -> NOT_READY;
+            case REMOVE_CLUSTER, FAILOVER -> BY_PHASE;
+            case ADD_INSTANCE, REMOVE_INSTANCE, RELEASE, SWITCHOVER, PAUSE -> NOT_READY;
             case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
             case SITE_SWITCH -> NOT_READY;

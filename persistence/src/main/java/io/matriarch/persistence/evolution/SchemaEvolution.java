@@ -20,7 +20,7 @@ import java.util.Set;
 public final class SchemaEvolution {
 
     /** Every step this product has taken since its first release. Only ever appended to. */
-    public static final List<Upcaster> SHIPPED = List.of();
+    public static final List<Upcaster> SHIPPED = List.of(Upcaster.from(new Manifest("cluster-state", 6), json -> json));
 
     private final Set<Manifest> current;
     private final Map<Manifest, Upcaster> steps = new LinkedHashMap<>();

@@ -41,6 +41,11 @@ public final class JournalSerializer extends SerializerWithStringManifest {
     /** The event or snapshot; fails with Akka's own exception, whose message names the manifest. */
     @Override
     public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
+        // An older snapshot lacks what this version derives from the events, so a recovery replays those.
+        if (codec.isSnapshot(manifest) && !manifest.equals(JournalCodec.SNAPSHOT.toString())) {
+            throw new NotSerializableException(
+                    "the snapshot '%s' is of another version; replaying the events".formatted(manifest));
+        }
         try {
             return codec.isSnapshot(manifest)
                     ? codec.decodeState(manifest, bytes)

@@ -1,7 +1,9 @@
 package io.matriarch.persistence.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.NotSerializableException;
 import io.matriarch.persistence.SampleEvents;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
@@ -48,6 +50,14 @@ class GoldenFilesTest {
         assertThat(new String(codec.encode(state), StandardCharsets.UTF_8)).isEqualTo(golden);
         assertThat(codec.decodeState(manifest, golden.getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(state);
+    }
+
+    @Test
+    void aRecoveryTakesNoSnapshotOfAnEarlierRelease() throws IOException {
+        var payload = Files.readAllBytes(FILES.resolve("cluster-state.v6.json"));
+
+        assertThatThrownBy(() -> new JournalSerializer().fromBinary(payload, "cluster-state.v6"))
+                .isInstanceOf(NotSerializableException.class);
     }
 
     @Test

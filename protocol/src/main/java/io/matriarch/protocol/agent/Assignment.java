@@ -42,7 +42,7 @@ public sealed interface Assignment {
      * @param restored the restore whose data it has to lead with: that takes the place of what is there first
      * @param upstream whom to follow as the leader of a standby cluster: then hold the key, and accept no writes at all
      * @param timeline the least timeline number that a promotion may take; absent where any will do
-     * @param history what it had as primary before; an older copy of the data directory is not started
+     * @param history what it had as primary before, so that an older copy of the data directory is not started; and what was given up
      * @param site the direction of its pair, which the configuration may bring only later
      */
     record Lead(
@@ -159,7 +159,7 @@ public sealed interface Assignment {
      * @param unlessBack whether the last leader is replaced because it was thought lost: then it is heard first, should it accept writes again.
      *     Whoever was chosen would lack them
      * @param counted whether the leader has counted acknowledgements earlier in this epoch; said by nobody, the agent keeps it in mind
-     * @param history what no rewind or clone may discard; absent where anything may be, as after a restore
+     * @param history what a rewind or clone may discard; without it, no commit
      */
     record Follow(
             Epoch epoch,
@@ -314,7 +314,7 @@ public sealed interface Assignment {
                     history);
         }
 
-        /** The same with the WAL that no rewind or clone may discard. */
+        /** The same with what the journal says of the cluster's WAL. */
         public Follow keeping(Optional<RecordedHistory> recorded) {
             return new Follow(
                     epoch,

@@ -2,7 +2,9 @@ package io.matriarch.protocol.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.internal.discard.FoundHistory;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -48,6 +50,9 @@ public record Adoption(
             var membership =
                     id.equals(e.leader()) || e.replicas().contains(id) ? Membership.JOINED : Membership.EXPECTED;
             next.with(id, instance -> instance.finishTask().become(membership, e.at()));
+        }
+        for (var past : e.history().map(FoundHistory::rebuilds).orElse(List.of())) {
+            next.with(past.instance(), instance -> instance.recordedRebuild(past.id()));
         }
         return next.build();
     }

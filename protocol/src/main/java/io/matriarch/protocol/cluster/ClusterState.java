@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -46,6 +47,7 @@ import java.util.stream.Stream;
  * @param handover the adoption or release in progress
  * @param majorUpgrade set from the first check of a major upgrade until its cleanup
  * @param siteSwitch its part in a change of direction between two sites
+ * @param givenUp the WAL that members may discard; absent where there is none
  */
 public record ClusterState(
         ClusterName name,
@@ -72,7 +74,64 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp) {
+
+    /** One whose decisions have given up no WAL. */
+    public ClusterState(
+            ClusterName name,
+            Lifecycle lifecycle,
+            ClusterSettings settings,
+            SortedMap<InstanceId, InstanceState> instances,
+            Epoch epoch,
+            Optional<Leadership> leader,
+            Optional<LeadershipChange> change,
+            Optional<Suspicion> suspicion,
+            Optional<Standstill> standstill,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<SystemIdentifier> former,
+            Optional<Removal> removal,
+            StandbySet standbys,
+            Optional<Rollout> rollout,
+            Optional<UpstreamSpec> upstream,
+            Optional<Timeline> spentTimeline,
+            Optional<Boolean> handsOff,
+            Optional<Adoption> adoption,
+            Optional<LogPosition> imported,
+            Optional<PasswordRotation> rotation,
+            Optional<List<Schedule>> schedules,
+            Optional<Handover> handover,
+            Optional<MajorUpgrade> majorUpgrade,
+            Optional<SiteSwitch> siteSwitch) {
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                spentTimeline,
+                handsOff,
+                adoption,
+                imported,
+                rotation,
+                schedules,
+                handover,
+                majorUpgrade,
+                siteSwitch,
+                Optional.empty());
+    }
 
     /** One without a switch of sites. */
     public ClusterState(
@@ -334,7 +393,8 @@ public record ClusterState(
 
     /** The state after {@code event}: the one fold of the system. */
     public ClusterState evolve(ClusterEvent event) {
-        return MajorUpgradeEvolution.after(event, TimelineNumbers.after(this, event, Evolution.of(this, event)));
+        var next = MajorUpgradeEvolution.after(event, TimelineNumbers.after(this, event, Evolution.of(this, event)));
+        return new GivenUpEvolution(this, event, next).evolve();
     }
 
     /** The instance with that id, when it belongs to the cluster. */

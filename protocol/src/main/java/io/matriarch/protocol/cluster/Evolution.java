@@ -112,7 +112,9 @@ final class Evolution {
                         .build();
             case InstanceRebuildStarted e ->
                 state.but()
-                        .with(e.instance(), instance -> instance.recorded(e.rebuild()))
+                        .with(
+                                e.instance(),
+                                instance -> instance.recordedRebuild(e.rebuild().id()))
                         .build();
             case JobStarted e -> IntegrityEvolution.on(state, e);
             case BranchOpened e -> IntegrityEvolution.on(state, e);
@@ -122,7 +124,9 @@ final class Evolution {
             case SystemRestored e -> IntegrityEvolution.on(state, e);
             case InstanceRebuildRefused e ->
                 state.but()
-                        .with(e.instance(), instance -> instance.recorded(e.rebuild()))
+                        .with(
+                                e.instance(),
+                                instance -> instance.recordedRebuild(e.rebuild().id()))
                         .build();
             case DiskStageReached e ->
                 state.but()

@@ -3,7 +3,6 @@ package io.matriarch.protocol.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.IntegrityState;
-import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Instant;
@@ -67,9 +66,8 @@ public record InstanceState(
                 spec, membership, since, ailment, Optional.empty(), lastRebuild, integrity, lastDiskStep);
     }
 
-    InstanceState recorded(Rebuild rebuild) {
-        return new InstanceState(
-                spec, membership, since, ailment, task, Optional.of(rebuild.id()), integrity, lastDiskStep);
+    InstanceState recordedRebuild(String id) {
+        return new InstanceState(spec, membership, since, ailment, task, Optional.of(id), integrity, lastDiskStep);
     }
 
     InstanceState recorded(DiskStep step) {

@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Schedule;
@@ -45,6 +46,7 @@ final class StateBuilder {
     private Optional<Handover> handover;
     private Optional<LogPosition> imported;
     private Optional<PasswordRotation> rotation;
+    private Optional<GivenUp> givenUp;
 
     StateBuilder(ClusterState from) {
         name = from.name();
@@ -72,6 +74,12 @@ final class StateBuilder {
         handover = from.handover();
         imported = from.imported();
         rotation = from.rotation();
+        givenUp = from.givenUp();
+    }
+
+    StateBuilder givenUp(Optional<GivenUp> next) {
+        givenUp = next;
+        return this;
     }
 
     StateBuilder lifecycle(Lifecycle next) {
@@ -297,6 +305,7 @@ final class StateBuilder {
                 Optional.of(schedules),
                 handover,
                 majorUpgrade,
-                siteSwitch);
+                siteSwitch,
+                givenUp);
     }
 }

@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.FoundHistory;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param upstream whom the leader follows, in a standby cluster
  * @param abandoned operations that the journal had as unfinished, and that are not resumed
  * @param replacesUntil the hosts' configurations issued up to then are replaced by the applied inventory; absent where none is
+ * @param history what the agents remember of decisions and rebuilds that the journal lacks
  */
 public record ClusterAdopted(
         InstanceId leader,
@@ -40,8 +42,45 @@ public record ClusterAdopted(
         List<OperationId> abandoned,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> replacesUntil,
         List<Evidence> evidence,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FoundHistory> history,
         Instant at)
         implements ClusterEvent {
+
+    /** One that takes nothing over from the agents' state files. */
+    public ClusterAdopted(
+            InstanceId leader,
+            Epoch epoch,
+            Epoch highestEpoch,
+            SystemIdentifier system,
+            Timeline timeline,
+            Optional<Timeline> spentTimeline,
+            StandbySet standbys,
+            List<InstanceId> replicas,
+            Optional<UpstreamSpec> upstream,
+            boolean paused,
+            boolean handsOff,
+            List<OperationId> abandoned,
+            Optional<Instant> replacesUntil,
+            List<Evidence> evidence,
+            Instant at) {
+        this(
+                leader,
+                epoch,
+                highestEpoch,
+                system,
+                timeline,
+                spentTimeline,
+                standbys,
+                replicas,
+                upstream,
+                paused,
+                handsOff,
+                abandoned,
+                replacesUntil,
+                evidence,
+                Optional.empty(),
+                at);
+    }
 
     public ClusterAdopted {
         replicas = List.copyOf(replicas);

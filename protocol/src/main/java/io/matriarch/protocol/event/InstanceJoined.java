@@ -2,6 +2,7 @@ package io.matriarch.protocol.event;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.evidence.QuarantinedWal;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
@@ -11,14 +12,22 @@ import java.util.Optional;
  * An instance streams, has caught up, and the leader confirms it.
  *
  * @param quarantined the WAL that it last put into quarantine, if that was within a day
+ * @param lastRebuiltIn the epoch of its last rewind or clone, 0 if it had none; absent where its agent does not say
  */
 public record InstanceJoined(
         InstanceId instance,
         Timeline timeline,
         String how,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> lastRebuiltIn,
         Instant at)
         implements ClusterEvent {
+
+    /** Of an instance of which it is not known whether it was rebuilt. */
+    public InstanceJoined(
+            InstanceId instance, Timeline timeline, String how, Optional<QuarantinedWal> quarantined, Instant at) {
+        this(instance, timeline, how, quarantined, Optional.empty(), at);
+    }
 
     /** Without quarantined WAL. */
     public InstanceJoined(InstanceId instance, Timeline timeline, String how, Instant at) {

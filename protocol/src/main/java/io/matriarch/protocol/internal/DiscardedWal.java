@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param from the point of divergence; some position before it where both have the same timeline ID
  * @param commits committed transactions without heartbeat writes; absent where they cannot be counted
  * @param lastCommit where the record of the last of them begins
- * @param beyondDecision whether it includes WAL that no decision has given up
+ * @param beyondDecision whether it may include a commit that no decision has given up
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DiscardedWal(
@@ -21,6 +21,10 @@ public record DiscardedWal(
     /** The same with its transactions counted. */
     public DiscardedWal holding(long count, Optional<Lsn> last) {
         return new DiscardedWal(timeline, from, to, Optional.of(count), last, beyondDecision);
+    }
+
+    public DiscardedWal permitted() {
+        return new DiscardedWal(timeline, from, to, commits, lastCommit, false);
     }
 
     /** For people. */

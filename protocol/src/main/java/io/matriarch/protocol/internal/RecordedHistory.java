@@ -4,14 +4,37 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.util.Optional;
 
 /**
- * The WAL that the primary must have, by the journal. No member discards any of it to follow that primary.
+ * What the journal says of the cluster's WAL.
  *
- * @param timeline the primary's; no decision has given up anything on it
- * @param reliedOn the position on which the decision to promote it relied; absent after a bootstrap, a restore or an adoption
+ * @param timeline the primary's; 1 in a standby cluster
+ * @param reliedOn the position on which the decision to promote it relied, for agents of 0.3.0
  * @param replaces the system of another major version whose data a restore has given up
+ * @param givenUp absent before the system is known, and from an orchestrator of 0.3.0
+ * @param standbyCluster whether what its upstream has given up counts too
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record RecordedHistory(Timeline timeline, Optional<Lsn> reliedOn, Optional<SystemIdentifier> replaces) {}
+public record RecordedHistory(
+        Timeline timeline,
+        Optional<Lsn> reliedOn,
+        Optional<SystemIdentifier> replaces,
+        Optional<GivenUp> givenUp,
+        Optional<Boolean> standbyCluster) {
+
+    /** Of a cluster that accepts writes. */
+    public static RecordedHistory of(Timeline timeline, GivenUp givenUp) {
+        return new RecordedHistory(
+                timeline, Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty());
+    }
+
+    public static RecordedHistory ofStandbyCluster(Optional<GivenUp> givenUp) {
+        return new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), givenUp, Optional.of(true));
+    }
+
+    public boolean followsUpstream() {
+        return standbyCluster.orElse(false);
+    }
+}

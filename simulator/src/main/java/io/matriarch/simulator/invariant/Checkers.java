@@ -233,6 +233,9 @@ public final class Checkers implements History.Listener {
             }
         }
         inOrder.on(atNanos, happening);
+        if (!ofJournal.isEmpty()) {
+            scene.followJournal(happening);
+        }
     }
 
     private void judge(long atNanos, Happening happening) {

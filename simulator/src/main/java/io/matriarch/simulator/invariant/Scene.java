@@ -8,6 +8,7 @@ import io.matriarch.protocol.cluster.Handover;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
@@ -50,6 +51,9 @@ final class Scene {
     private final SortedMap<InstanceId, Unwatched> unwatched = new TreeMap<>();
     private final Set<InstanceId> writable = new TreeSet<>();
     private @Nullable ClusterState journal;
+    private @Nullable ClusterState asWritten;
+    private int toImport;
+    private int copies;
     private Optional<UpstreamSpec> outside = Optional.empty();
     private Epoch promotedIn = Epoch.NONE;
     private @Nullable InstanceId holder;
@@ -124,6 +128,24 @@ final class Scene {
             builtNanos = atNanos;
         } else if (happening instanceof Happening.Healed) {
             healedNanos = atNanos;
+        }
+    }
+
+    /** Once the journal has all of the agents' decisions, its order counts: an event of an orchestrator may precede them there. */
+    void followJournal(Happening happening) {
+        if (happening instanceof Happening.AgentDecided(var _, var entry)) {
+            toImport += entry.events().size();
+        } else if (happening instanceof Happening.EventPersisted persisted && journal != null) {
+            var event = persisted.event();
+            asWritten = (asWritten == null ? ClusterState.unknown(journal.name()) : asWritten).evolve(event);
+            if (copies > 0) {
+                toImport--;
+                if (--copies == 0 && toImport == 0) {
+                    journal = asWritten;
+                }
+            } else if (event instanceof AgentDecisionsImported imported) {
+                copies = imported.events();
+            }
         }
     }
 

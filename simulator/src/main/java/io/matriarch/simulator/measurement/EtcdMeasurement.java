@@ -53,7 +53,7 @@ final class EtcdMeasurement {
 
     private static LeaseHandle take(EtcdLeaderLease lease, long epoch) {
         return switch (lease.acquire(new Epoch(epoch), TTL, PATIENCE)) {
-            case Acquisition.Taken(var handle, var standbys) -> handle;
+            case Acquisition.Taken(var handle, var _, var _) -> handle;
             case Acquisition.OtherStandbys _ -> throw new MeasurementFailure("there are other standbys on record");
             case Acquisition.HeldBy(var holder) -> throw new MeasurementFailure("the key is held by " + holder);
             case Acquisition.StaleEpoch(var recorded) ->

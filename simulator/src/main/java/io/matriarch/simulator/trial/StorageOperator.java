@@ -17,8 +17,10 @@ final class StorageOperator {
     private final World world;
     private boolean promoted;
 
-    StorageOperator(World world) {
+    /** @param keepsThePrimary whether no copy is promoted, as after a promotion by hand */
+    StorageOperator(World world, boolean keepsThePrimary) {
         this.world = world;
+        promoted = keepsThePrimary;
     }
 
     void lookLater() {

@@ -274,7 +274,10 @@ public final class Trial implements TrialRunner {
                 injection.heal();
                 history.note(new Happening.Healed());
                 if (hasStorageFaults()) {
-                    new StorageOperator(world).lookLater();
+                    new StorageOperator(world, false).lookLater();
+                } else if (plan.faults().stream()
+                        .anyMatch(planned -> planned.fault() instanceof Fault.PromotedByHand)) {
+                    new StorageOperator(world, true).lookLater();
                 }
             });
         }

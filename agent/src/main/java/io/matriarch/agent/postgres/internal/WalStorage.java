@@ -1,14 +1,16 @@
 package io.matriarch.agent.postgres.internal;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
-import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks and repairs of one server's WAL (docs/storage.md). Calls block; {@link #verify} may run beside other calls. */
+/** Checks and repairs of one server's WAL (docs/storage.md). Calls block; {@link #verify}, {@link #publish} and {@link #relay} may run beside other calls. */
 public interface WalStorage {
 
     /** Of a server whose files cannot be examined. */
@@ -29,8 +31,23 @@ public interface WalStorage {
         }
 
         @Override
-        public Discard assess(Upstream upstream, Optional<RecordedHistory> history) {
+        public Discard assess(Upstream upstream, DiscardRule.Grounds grounds) {
             return new Discard.Known(Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public Outcome quarantine(DiscardedWal wal) {
+            return new Outcome.Done();
+        }
+
+        @Override
+        public Outcome publish(Timeline timeline, GivenUp givenUp) {
+            return new Outcome.Done();
+        }
+
+        @Override
+        public Outcome relay(Timeline timeline, Upstream source) {
+            return new Outcome.Done();
         }
     };
 
@@ -49,7 +66,16 @@ public interface WalStorage {
     Check verify(List<Upstream> members);
 
     /** What a stopped server would lose if it were rewound to or cloned from {@code upstream}. */
-    Discard assess(Upstream upstream, Optional<RecordedHistory> history);
+    Discard assess(Upstream upstream, DiscardRule.Grounds grounds);
+
+    /** Copies that WAL of a stopped server to quarantine. */
+    Outcome quarantine(DiscardedWal wal);
+
+    /** Sets {@link GivenUpParameter} on the running server. */
+    Outcome publish(Timeline timeline, GivenUp givenUp);
+
+    /** The same with what {@code source} has published; fails unless that is for {@code timeline}. */
+    Outcome relay(Timeline timeline, Upstream source);
 
     /**
      * @param position absent if the server did not answer

@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.util.ArrayList;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,11 @@ final class Branch {
     final InstanceId founder;
 
     private @Nullable TimelineHistory history;
+
+    /** Where its clients' commits end, in the first {@link #commitCount} places. */
+    private long[] commits = new long[0];
+
+    private int commitCount;
 
     /** Of the first timeline after pg_upgrade: the old system's last one, whose commits up to {@link #upgradedAt} it has. */
     private @Nullable Branch upgradedFrom;
@@ -41,6 +47,21 @@ final class Branch {
 
     Branch fork(long at, Timeline next, InstanceId by) {
         return new Branch(next, this, at, by);
+    }
+
+    void committed(long end) {
+        if (commitCount == commits.length) {
+            commits = Arrays.copyOf(commits, 2 * commitCount + 64);
+        }
+        commits[commitCount++] = end;
+    }
+
+    /** How many commits in the past of this one end after {@code from}, up to {@code to}. */
+    long commitsBetween(long from, long to) {
+        var own = Arrays.stream(commits, 0, commitCount)
+                .filter(end -> from < end && end <= to)
+                .count();
+        return parent == null ? own : own + parent.commitsBetween(from, Math.min(to, forkedAt));
     }
 
     /** Where this timeline ID began. A primary that has lost WAL forks off without taking a new one. */

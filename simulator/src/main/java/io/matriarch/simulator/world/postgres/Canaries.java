@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /** The agent's small transactions: they take the way of every commit. */
 final class Canaries {
 
-    private static final int BYTES = 96;
+    static final int BYTES = 96;
     private static final long REFUSAL_NANOS = 1_000_000L;
 
     private Canaries() {}

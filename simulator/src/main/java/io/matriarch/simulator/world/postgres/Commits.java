@@ -36,7 +36,7 @@ final class Commits {
     /** A write that wants to be committed. */
     void write(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
         server.foresight.makeWay();
-        unflushed.add(new Commit(insert(server.data(), bytes), counted, answer));
+        unflushed.add(new Commit(insertCommit(server.data(), bytes), counted, answer));
         flush();
     }
 
@@ -69,8 +69,16 @@ final class Commits {
         flush();
     }
 
-    /** Returns where it ends. */
-    static long insert(Data data, long bytes) {
+    /** Returns where it ends. Clients write more than a heartbeat does. */
+    static long insertCommit(Data data, long bytes) {
+        var end = insert(data, bytes);
+        if (bytes > Canaries.BYTES) {
+            data.branch.committed(end);
+        }
+        return end;
+    }
+
+    private static long insert(Data data, long bytes) {
         data.inserted += (bytes + ALIGNMENT_BYTES - 1) / ALIGNMENT_BYTES * ALIGNMENT_BYTES;
         return data.inserted;
     }

@@ -85,7 +85,7 @@ final class Foresight {
     }
 
     private void arrived(Write write) {
-        write.end = Commits.insert(data(), write.bytes);
+        write.end = Commits.insertCommit(data(), write.bytes);
         inserted.add(write);
         if (flushedAtNanos == NEVER) {
             flush(write.arrivesNanos, write.flushNanos);

@@ -51,6 +51,7 @@ public final class OutsidePrimary {
         this.time = time;
         postgres = new VirtualPostgres(
                 SELF, ADDRESS, time, chance, calibration, network, peers, new History(time, History.Precision.MOMENTS));
+        postgres.server().published = "";
     }
 
     /** How it is named in an inventory. */

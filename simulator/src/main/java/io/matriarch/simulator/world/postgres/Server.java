@@ -1,6 +1,7 @@
 package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.GivenUpParameter;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.history.Happening;
@@ -58,6 +59,9 @@ final class Server {
     private boolean clientsAreAway;
     private boolean lingers;
     private int incarnation;
+
+    /** The value of {@link GivenUpParameter}; empty on a server that no agent configures. */
+    String published = GivenUpParameter.PENDING;
 
     Server(Machine machine, Disk disk, Peers peers) {
         this.machine = machine;

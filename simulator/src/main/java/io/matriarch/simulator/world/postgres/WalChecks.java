@@ -2,11 +2,16 @@ package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.DiscardRule;
+import io.matriarch.agent.postgres.internal.GivenUpParameter;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.WalDamage;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +21,7 @@ import java.util.function.Predicate;
 
 /** The agent's calls of {@link WalStorage}, with the outcomes of production. */
 record WalChecks(AgentSide agent, Questions questions) {
+    private static final WorkResult DONE = new WorkResult.Plain(new Outcome.Done());
     private static final long POLL_NANOS = 3_000_000;
     private static final long ANSWER_NANOS = 2_000_000_000L;
     private static final long BEFORE_START_NANOS = 1_000_000_000L;
@@ -38,6 +44,10 @@ record WalChecks(AgentSide agent, Questions questions) {
                     questions.ask(
                             assess.upstream(),
                             answer -> done.accept(new WorkResult.Assessed(assess(data, assess, answer))));
+                case ServerWork.QuarantineWal _ -> done.accept(DONE);
+                case ServerWork.PublishGivenUp(var timeline, var givenUp) -> done.accept(publish(timeline, givenUp));
+                case ServerWork.RelayGivenUp(var timeline, var source) ->
+                    questions.ask(source, answer -> done.accept(relay(timeline, answer)));
             }
         });
     }
@@ -137,20 +147,61 @@ record WalChecks(AgentSide agent, Questions questions) {
         return switch (answer) {
             case Questions.Answer.None(var why) -> new WalStorage.Discard.Unknown(why);
             case Questions.Answer.Value(var peer) -> {
-                var theirs = peer.data().branch;
-                var isOfAnotherPromotion =
-                        theirs.history().equals(data.branch.history()) && theirs.origin() != data.branch.origin();
-                var discard = DiscardRule.assess(
-                        Questions.compare(data, peer),
-                        Questions.past(data),
-                        Questions.past(peer),
-                        work.history().filter(_ -> !isOfAnotherPromotion),
-                        start -> Optional.of(new Lsn(start.value() + 1)));
+                var discard = new DiscardRule(
+                                Questions.past(data), Questions.past(peer), work.grounds(), new Facts(data, peer))
+                        .assess(Questions.compare(data, peer));
                 yield discard instanceof WalStorage.Discard.Known(var wal, var _)
                         ? new WalStorage.Discard.Known(wal, damage(data))
                         : discard;
             }
         };
+    }
+
+    private WorkResult publish(Timeline timeline, GivenUp givenUp) {
+        agent.server.published = GivenUpParameter.value(timeline, givenUp);
+        return DONE;
+    }
+
+    private WorkResult relay(Timeline timeline, Questions.Answer answer) {
+        return (answer instanceof Questions.Answer.Value(var peer)
+                                && peer.data().branch.timeline.equals(timeline)
+                        ? publishedBy(peer)
+                        : Optional.<GivenUp>empty())
+                .map(givenUp -> publish(timeline, givenUp))
+                .orElseGet(() -> AgentSide.failed("the upstream has published nothing for this timeline yet"));
+    }
+
+    private static Optional<GivenUp> publishedBy(Server peer) {
+        return GivenUpParameter.read(peer.published, Questions.past(peer));
+    }
+
+    private record Facts(Data data, Server peer) implements DiscardRule.Facts {
+
+        @Override
+        public Optional<Lsn> recordEnd(Lsn start) {
+            return Optional.of(new Lsn(start.value() + 1));
+        }
+
+        @Override
+        public DiscardedWal counted(DiscardedWal wal) {
+            return damage(data).isPresent() || wal.from().value() < data.oldest
+                    ? wal
+                    : wal.holding(
+                            data.branch.commitsBetween(
+                                    wal.from().value(), wal.to().value()),
+                            Optional.empty());
+        }
+
+        @Override
+        public boolean isOfAnotherPromotion() {
+            var theirs = peer.data().branch;
+            return theirs.history().equals(data.branch.history()) && theirs.origin() != data.branch.origin();
+        }
+
+        @Override
+        public Optional<GivenUp> published() {
+            return publishedBy(peer);
+        }
     }
 
     private static WalStorage.Check damaged(Optional<Lsn> readable, String cause) {

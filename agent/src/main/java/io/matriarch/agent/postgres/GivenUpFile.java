@@ -1,0 +1,32 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.GivenUpParameter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Sets {@link GivenUpParameter}. The file is outside the data directory, so no clone or backup takes it along. */
+record GivenUpFile(Home home, ServerFiles files, Postmaster postmaster) {
+
+    private static Path file(Home home) {
+        return home.directory().resolve("given-up.conf");
+    }
+
+    /** For the end of postgresql.conf. */
+    static String include(Home home) {
+        return line(GivenUpParameter.PENDING) + "include_if_exists "
+                + Quoting.setting(file(home).toString()) + "\n";
+    }
+
+    /** Reloads in any case: the last agent may have ended between writing the file and the reload. */
+    void write(String value) throws IOException {
+        files.configure(file(home), line(value));
+        postmaster.signal(Signal.HUP);
+    }
+
+    private static String line(String value) {
+        return InheritedConfiguration.lines(new TreeMap<>(Map.of(GivenUpParameter.NAME, value)));
+    }
+}

@@ -1,0 +1,176 @@
+package io.matriarch.agent.postgres;
+
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.internal.DiscardRule;
+import io.matriarch.agent.postgres.internal.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.WalPosition;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The part of {@link WalStorage} that concerns discarding: it reads for {@link DiscardRule}, and publishes what was given up. */
+record LocalDiscards(
+        Home home, OwnWal wal, Comparison comparison, Rejoining rejoining, GivenUpFile published, Waiting waiting) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalDiscards.class);
+    private static final Duration SCAN = Duration.ofMinutes(1);
+
+    WalStorage.Discard assess(Upstream upstream, DiscardRule.Grounds grounds) {
+        try (var source = comparison.historyOf(upstream)) {
+            var answer = source.past();
+            if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs))) {
+                return new WalStorage.Discard.Unknown(upstream.instance() + ": " + answer.problem());
+            }
+            return assess(source, theirs, grounds);
+        }
+    }
+
+    private WalStorage.Discard assess(LeaderHistory source, Fitness.Past theirs, DiscardRule.Grounds grounds) {
+        try {
+            var survey = wal.survey();
+            var control = survey.control();
+            var ours = new Fitness.Past(control.system(), wal.history(), survey.end(), survey.wasStandby());
+            var fit = comparison.unlessForked(Fitness.of(ours, theirs), ours, theirs, source);
+            var facts = new WalFacts(this, source, ours, theirs, Optional.of(control));
+            return despite(survey.damage(), new DiscardRule(ours, theirs, grounds, facts).assess(fit));
+        } catch (IOException e) {
+            var discard = wal.lastNoted(theirs.system())
+                    .map(end -> discardedUpTo(end, source, theirs, grounds))
+                    .orElseGet(() -> new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
+            return despite(Optional.of("cannot read pg_wal: " + e), discard);
+        }
+    }
+
+    private static WalStorage.Discard despite(Optional<String> damage, WalStorage.Discard discard) {
+        return discard instanceof WalStorage.Discard.Known known
+                ? new WalStorage.Discard.Known(known.wal(), damage)
+                : discard;
+    }
+
+    /** By the noted position alone, on the assumption that it came there by the upstream's history. */
+    private WalStorage.Discard discardedUpTo(
+            WalPosition end, LeaderHistory source, Fitness.Past theirs, DiscardRule.Grounds grounds) {
+        var earlier = theirs.history().ancestors().stream()
+                .filter(ancestor -> ancestor.timeline().compareTo(end.timeline()) < 0)
+                .toList();
+        var ours = new Fitness.Past(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
+        var facts = new WalFacts(this, source, ours, theirs, Optional.empty());
+        return new DiscardRule(ours, theirs, grounds, facts).assess(Fitness.of(ours, theirs));
+    }
+
+    Outcome quarantine(DiscardedWal discarded) {
+        try {
+            return rejoining.keepTail(
+                    discarded.from(),
+                    wal.history().current(),
+                    discarded.commits().isPresent());
+        } catch (IOException e) {
+            return new Outcome.Failed("cannot quarantine the diverged WAL: " + e.getMessage());
+        }
+    }
+
+    Outcome publish(Timeline timeline, GivenUp givenUp) {
+        try {
+            published.write(GivenUpParameter.value(timeline, givenUp));
+            return new Outcome.Done();
+        } catch (IOException e) {
+            return new Outcome.Failed(e.toString());
+        }
+    }
+
+    Outcome relay(Timeline timeline, Upstream upstream) {
+        try (var source = comparison.historyOf(upstream)) {
+            return source.past()
+                    .toOptional()
+                    .filter(theirs -> theirs.history().current().equals(timeline))
+                    .flatMap(theirs -> publishedBy(source, theirs))
+                    .map(givenUp -> publish(timeline, givenUp))
+                    .orElseGet(() -> new Outcome.Failed(
+                            "%s has published nothing for timeline %s yet".formatted(upstream.instance(), timeline)));
+        }
+    }
+
+    private static Optional<GivenUp> publishedBy(LeaderHistory source, Fitness.Past theirs) {
+        return source.setting(GivenUpParameter.NAME)
+                .toOptional()
+                .flatMap(value -> GivenUpParameter.read(value, theirs));
+    }
+
+    /** @param control absent where pg_wal cannot be read */
+    private record WalFacts(
+            LocalDiscards local,
+            LeaderHistory source,
+            Fitness.Past ours,
+            Fitness.Past theirs,
+            Optional<ControlFile> control)
+            implements DiscardRule.Facts {
+
+        @Override
+        public Optional<Lsn> recordEnd(Lsn start) {
+            if (control.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                var run = new WalFiles(local.home.data()).read(control.get(), start, new Lsn(start.value() + 1));
+                return Optional.of(run.end()).filter(end -> !end.equals(start));
+            } catch (IOException unreadable) {
+                return Optional.empty();
+            }
+        }
+
+        /** Then even their first records differ. */
+        @Override
+        public boolean isOfAnotherPromotion() {
+            var start = recordEnd(ours.history().begin())
+                    .filter(_ -> ours.history().equals(theirs.history()))
+                    .map(first -> new Fitness.Past(ours.system(), ours.history(), first));
+            try {
+                return start.isPresent()
+                        && local.comparison.unlessForked(new Fit.CanStream(), start.get(), theirs, source)
+                                instanceof Fit.OtherFork;
+            } catch (IOException unreadable) {
+                return false;
+            }
+        }
+
+        @Override
+        public DiscardedWal counted(DiscardedWal discarded) {
+            if (control.isEmpty() || discarded.from().equals(Lsn.ZERO)) {
+                return discarded;
+            }
+            var commits = new LongSummaryStatistics();
+            try (var pages = new WalPages(local.home.data().resolve("pg_wal"), ours.history(), control.get())) {
+                return new WalRecords(
+                                pages,
+                                new WalCommits(
+                                        discarded.from(),
+                                        commit -> commits.accept(commit.lsn().value())))
+                        .endAfter(discarded.from(), local.waiting.deadline(SCAN))
+                        .filter(end -> end.isAtLeast(discarded.to()))
+                        .map(_ -> discarded.holding(
+                                commits.getCount(),
+                                Optional.of(new Lsn(commits.getMax())).filter(_ -> commits.getCount() > 0)))
+                        .orElse(discarded);
+            } catch (IOException e) {
+                LOG.warn("cannot count the transactions in the diverged WAL: {}", e.toString());
+                return discarded;
+            }
+        }
+
+        @Override
+        public Optional<GivenUp> published() {
+            return publishedBy(source, theirs);
+        }
+    }
+}

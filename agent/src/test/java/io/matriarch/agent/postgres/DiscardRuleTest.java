@@ -1,0 +1,164 @@
+package io.matriarch.agent.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.internal.DiscardRule;
+import io.matriarch.agent.postgres.internal.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.LastLeader;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DiscardRuleTest {
+
+    private static final SystemIdentifier SYSTEM = new SystemIdentifier("7");
+    private static final GivenUp NOTHING = GivenUp.nothing(SYSTEM);
+    private static final Fitness.Past OLD_PRIMARY = past(1, "", 900, false);
+    private static final Fitness.Past REPLAYED = past(1, "", 900, true);
+    private static final Fitness.Past SUCCESSOR = past(2, "1 0/500", 2000, false);
+    private static final GivenUp TAIL = NOTHING.withTail(new Timeline(1), Lsn.parse("0/500"));
+
+    private enum Verdict {
+        DISCARDS,
+        KEEPS,
+        WAITS
+    }
+
+    private long commits = 3;
+    private String published = GivenUpParameter.PENDING;
+    private Optional<LastLeader> last = Optional.empty();
+
+    @Test
+    void discardsOnlyFromThePositionThatAFailoverGaveUp() {
+        assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, TAIL)).isEqualTo(Verdict.DISCARDS);
+        assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, NOTHING)).isEqualTo(Verdict.KEEPS);
+        assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, NOTHING.withTail(new Timeline(1), Lsn.parse("0/600"))))
+                .isEqualTo(Verdict.KEEPS);
+    }
+
+    @Test
+    void walWithoutACommitNeedsNoDecision() {
+        commits = 0;
+
+        assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, NOTHING)).isEqualTo(Verdict.DISCARDS);
+    }
+
+    @Test
+    void everyTimelineThatIsLostHasToBeGivenUp() {
+        var abortedCandidate = past(2, "1 0/600", 900, false);
+        var primary = past(3, "1 0/500", 2000, false);
+
+        assertThat(inCluster(abortedCandidate, primary, TAIL)).isEqualTo(Verdict.KEEPS);
+        assertThat(inCluster(abortedCandidate, primary, TAIL.withTimelines(2, 2)))
+                .isEqualTo(Verdict.DISCARDS);
+    }
+
+    @Test
+    void aPositionSaysNothingOfAnotherForkWithTheSameNumber() {
+        var otherFork = past(2, "1 0/800", 900, false);
+        var primary = past(3, "1 0/500\n2 0/600", 2000, false);
+
+        assertThat(inCluster(otherFork, primary, TAIL.withTail(new Timeline(2), Lsn.parse("0/600"))))
+                .isEqualTo(Verdict.KEEPS);
+    }
+
+    @Test
+    void nothingIsGivenUpOfTheTimelineThatThePrimaryWrites() {
+        assertThat(inCluster(SUCCESSOR, OLD_PRIMARY, TAIL)).isEqualTo(Verdict.KEEPS);
+        assertThat(inCluster(REPLAYED, past(1, "", 700, false), GivenUp.everything(SYSTEM)))
+                .isEqualTo(Verdict.KEEPS);
+    }
+
+    @Test
+    void aPrimaryThatHasLedByAnEmptyEtcdKeepsWhatItWrote() {
+        last = Optional.of(wrote(1).withUnconfirmed(true));
+
+        assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, TAIL)).isEqualTo(Verdict.KEEPS);
+    }
+
+    @Test
+    void anAssignmentWithoutDecisionsPermitsNothing() {
+        assertThat(verdict(OLD_PRIMARY, SUCCESSOR, Optional.empty())).isEqualTo(Verdict.WAITS);
+    }
+
+    @Test
+    void aStandbyClusterGoesByWhatItsUpstreamPublishesForItsTimeline() {
+        assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.WAITS);
+
+        published = GivenUpParameter.value(new Timeline(1), TAIL);
+        assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.WAITS);
+
+        published = GivenUpParameter.value(new Timeline(2), NOTHING);
+        assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.KEEPS);
+
+        published = GivenUpParameter.value(new Timeline(2), TAIL);
+        assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.DISCARDS);
+    }
+
+    @Test
+    void aForeignUpstreamGivesUpWhatWasOnlyReplayed() {
+        published = "";
+        assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.DISCARDS);
+        assertThat(inStandbyCluster(OLD_PRIMARY)).isEqualTo(Verdict.KEEPS);
+
+        last = Optional.of(wrote(1));
+        assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.KEEPS);
+    }
+
+    private static LastLeader wrote(int timeline) {
+        return new LastLeader(
+                InstanceId.parse("pg-test-1"), new Epoch(1), true, Optional.of(new Timeline(timeline)), NOTHING, false);
+    }
+
+    private static Fitness.Past past(int timeline, String history, int end, boolean standby) {
+        return new Fitness.Past(
+                SYSTEM, TimelineHistory.parse(new Timeline(timeline), history), Lsn.parse("0/" + end), standby);
+    }
+
+    private Verdict inCluster(Fitness.Past ours, Fitness.Past theirs, GivenUp givenUp) {
+        return verdict(
+                ours, theirs, Optional.of(RecordedHistory.of(theirs.history().current(), givenUp)));
+    }
+
+    private Verdict inStandbyCluster(Fitness.Past ours) {
+        return verdict(ours, SUCCESSOR, Optional.of(RecordedHistory.ofStandbyCluster(Optional.of(NOTHING))));
+    }
+
+    private Verdict verdict(Fitness.Past ours, Fitness.Past theirs, Optional<RecordedHistory> history) {
+        var facts = new DiscardRule.Facts() {
+            @Override
+            public Optional<Lsn> recordEnd(Lsn start) {
+                return Optional.of(new Lsn(start.value() + 8));
+            }
+
+            @Override
+            public DiscardedWal counted(DiscardedWal wal) {
+                return wal.holding(commits, Optional.empty());
+            }
+
+            @Override
+            public boolean isOfAnotherPromotion() {
+                return false;
+            }
+
+            @Override
+            public Optional<GivenUp> published() {
+                return GivenUpParameter.read(published, theirs);
+            }
+        };
+        var discard = new DiscardRule(ours, theirs, new DiscardRule.Grounds(history, last, false), facts)
+                .assess(Fitness.of(ours, theirs));
+        if (discard instanceof WalStorage.Discard.Known known) {
+            return known.wal().orElseThrow().beyondDecision() ? Verdict.KEEPS : Verdict.DISCARDS;
+        }
+        return Verdict.WAITS;
+    }
+}

@@ -1,0 +1,96 @@
+package io.matriarch.agent.postgres;
+
+import static io.matriarch.agent.postgres.Herd.assertDone;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.internal.DiscardRule;
+import io.matriarch.agent.postgres.internal.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.testing.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A member of a standby cluster has replayed a commit that its upstream, on a new timeline, lacks. */
+class GivenUpIT {
+
+    private static final Timeline FIRST = new Timeline(1);
+    private static final Timeline SECOND = new Timeline(2);
+
+    @Test
+    void theUpstreamsDecisionsReachItOverTheReplicationConnection() throws IOException {
+        try (var herd = Herd.streaming(3)) {
+            var upstream = herd.member(2);
+            var member = herd.member(3);
+            var nothing = GivenUp.nothing(upstream.report().system().orElseThrow());
+            assertDone(upstream.server().detach());
+            var fork = upstream.report().position().orElseThrow();
+            herd.member(1).execute("CREATE TABLE orders AS SELECT 1");
+            Eventually.asserting(
+                    Herd.LIMIT,
+                    () -> assertThat(member.query("SELECT to_regclass('orders') IS NOT NULL"))
+                            .isEqualTo("t"));
+            assertDone(member.server().stop(Herd.LIMIT));
+            assertDone(upstream.server().promote(Herd.LIMIT));
+
+            assertThat(assess(member, upstream))
+                    .as("before it has published")
+                    .isInstanceOf(WalStorage.Discard.Unknown.class);
+
+            publish(upstream, nothing);
+            var kept = wal(assess(member, upstream));
+            assertThat(kept.beyondDecision()).as("rebuilt from backups").isTrue();
+            assertThat(kept.commits()).contains(1L);
+
+            var tail = nothing.withTail(FIRST, fork);
+            publish(upstream, tail);
+            assertThat(wal(assess(member, upstream)).beyondDecision())
+                    .as("failed over")
+                    .isFalse();
+
+            assertDone(member.server().storage().quarantine(kept));
+            try (var files = Files.walk(member.home().quarantine())) {
+                assertThat(files).anyMatch(file -> file.getFileName().toString().matches("00000001[0-9A-F]{16}"));
+            }
+
+            assertDone(member.server().rewindTo(upstream.asUpstream()));
+            assertDone(member.server().startStandby(upstream.asUpstream()));
+            herd.awaitStreaming(3, 2);
+            assertThat(member.query("SHOW " + GivenUpParameter.NAME))
+                    .as("a rewind does not copy it")
+                    .isEqualTo(GivenUpParameter.PENDING);
+            assertThat(member.server().storage().relay(FIRST, upstream.asUpstream()))
+                    .isInstanceOf(PostgresServer.Outcome.Failed.class);
+            assertDone(member.server().storage().relay(SECOND, upstream.asUpstream()));
+            awaitPublished(member, tail);
+        }
+    }
+
+    private static void publish(Herd.Animal server, GivenUp givenUp) {
+        assertDone(server.server().storage().publish(SECOND, givenUp));
+        awaitPublished(server, givenUp);
+    }
+
+    private static void awaitPublished(Herd.Animal server, GivenUp givenUp) {
+        Eventually.asserting(
+                Herd.LIMIT,
+                () -> assertThat(server.query("SHOW " + GivenUpParameter.NAME))
+                        .isEqualTo(GivenUpParameter.value(SECOND, givenUp)));
+    }
+
+    private static WalStorage.Discard assess(Herd.Animal member, Herd.Animal upstream) {
+        var history = RecordedHistory.ofStandbyCluster(Optional.empty());
+        return member.server()
+                .storage()
+                .assess(upstream.asUpstream(), new DiscardRule.Grounds(Optional.of(history), Optional.empty(), false));
+    }
+
+    private static DiscardedWal wal(WalStorage.Discard discard) {
+        return ((WalStorage.Discard.Known) discard).wal().orElseThrow();
+    }
+}

@@ -1,0 +1,115 @@
+package io.matriarch.cluster;
+
+import static io.matriarch.testing.Scene.aCluster;
+import static io.matriarch.testing.Scene.aStandbyClusterOf;
+import static io.matriarch.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.FailoverAbandoned;
+import io.matriarch.protocol.event.LeaderPromoted;
+import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.testing.Scene;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Which WAL each decision gives up. */
+final class GivenUpWalTest {
+
+    private static final Instant AT = Instant.parse("2026-01-02T00:00:00Z");
+    private static final Epoch SECOND = new Epoch(2);
+
+    private static ClusterState failingOver() {
+        var state = aCluster()
+                .hostVanishes(1)
+                .react()
+                .after(Duration.ofSeconds(12))
+                .leaseRunsOut()
+                .after(Duration.ofMillis(10))
+                .cutOffStandbyAt(2, "0/3000100")
+                .cutOffStandbyAt(3, "0/3000000")
+                .react()
+                .state();
+        assertThat(state.change().orElseThrow().subject()).isEqualTo(instance(2));
+        return state;
+    }
+
+    private static ClusterState promoted(ClusterState state, int timeline) {
+        var change = state.change().orElseThrow();
+        return state.evolve(
+                new LeaderPromoted(change.operation(), change.epoch(), change.subject(), new Timeline(timeline), AT));
+    }
+
+    private static String ranges(ClusterState state) {
+        return state.givenUp().stream()
+                .flatMap(givenUp -> givenUp.ranges().stream())
+                .map(range -> range.first() + "-" + range.last() + "@" + range.from())
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void aFailoverGivesUpWhatFollowsTheCandidatesPosition() {
+        var state = promoted(failingOver(), 2);
+
+        assertThat(ranges(state)).isEqualTo("1-1@0/3000100");
+        assertThat(((Assignment.Follow) Assignments.of(state, instance(1)).orElseThrow())
+                        .history()
+                        .orElseThrow()
+                        .givenUp())
+                .isEqualTo(state.givenUp());
+    }
+
+    @Test
+    void anAbortedFailoverGivesUpOnlyItsCandidatesTimeline() {
+        var state = failingOver();
+
+        var aborted =
+                new FailoverAbandoned(state.change().orElseThrow().operation(), SECOND, instance(2), "timed out", AT);
+
+        assertThat(ranges(state.evolve(aborted))).isEqualTo("2-2@0/0");
+    }
+
+    @Test
+    void theTimelineOfAnUnreportedPromotionIsGivenUpOnlyUntilThePrimaryReportsIt() {
+        var state = promoted(failingOver(), 1);
+        assertThat(ranges(state)).isEqualTo("1-1@0/3000100 2-2@0/0");
+
+        var reported = new LeaderRecovered(SECOND, instance(2), "reported", Optional.of(new Timeline(2)), AT);
+
+        assertThat(ranges(state.evolve(reported))).isEqualTo("1-1@0/3000100");
+    }
+
+    @Test
+    void thePromotionOfAStandbyClusterGivesUpTheRestOfItsUpstreamsTimelines() {
+        var upstream = new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432);
+        var state = aStandbyClusterOf(upstream)
+                .state()
+                .evolve(new PromotionStarted(
+                        new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
+
+        assertThat(ranges(promoted(state, 5))).isEqualTo("1-4@0/0");
+    }
+
+    @Test
+    void decisionsOutlastARemovalButNotABootstrap() {
+        var state = promoted(failingOver(), 2)
+                .evolve(new ClusterRegistered(Scene.CLUSTER, Scene.declaration().settings(), AT));
+        assertThat(ranges(state)).isEqualTo("1-1@0/3000100");
+
+        var bootstrap = new BootstrapStarted(new OperationId("bootstrap"), new Epoch(3), instance(1), AT);
+
+        assertThat(ranges(state.evolve(bootstrap))).isEmpty();
+    }
+}

@@ -1,0 +1,147 @@
+package io.matriarch.protocol.cluster;
+
+import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.SiteSwitchAdvanced;
+import io.matriarch.protocol.event.SwitchoverLeaderStopped;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.internal.discard.FoundHistory;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteSwitch;
+import java.util.Optional;
+
+/**
+ * Which WAL each decision gives up (ADR 49). It follows from the events alone, so journals of earlier releases and deciding agents have it too.
+ *
+ * @param next what {@code event} has made of {@code before} otherwise
+ */
+record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState next) {
+
+    ClusterState evolve() {
+        var givenUp = next.system()
+                .map(system -> found().or(before::givenUp)
+                        .filter(known -> known.system().equals(system))
+                        .orElseGet(() -> GivenUp.nothing(system)))
+                .map(known -> unlessWritten(withAbortedCandidate(decided(known))))
+                // A cluster that is removed with its data kept may be adopted again.
+                .or(() -> before.givenUp().filter(_ -> !(event instanceof BootstrapStarted)))
+                .filter(known -> !known.ranges().isEmpty());
+        return givenUp.equals(next.givenUp())
+                ? next
+                : next.but().givenUp(givenUp).build();
+    }
+
+    private Optional<GivenUp> found() {
+        return event instanceof ClusterAdopted adopted
+                ? adopted.history().flatMap(FoundHistory::givenUp)
+                : Optional.empty();
+    }
+
+    private GivenUp decided(GivenUp known) {
+        if (next.isStandby() && SiteRecord.of(next.settings()).generation() == 0) {
+            // What it gave up in an earlier life may be the very timeline that its upstream writes.
+            return GivenUp.nothing(known.system());
+        }
+        if (before.leader().isEmpty()) {
+            return known;
+        }
+        var leader = before.leader().get();
+        if (event instanceof SiteSwitchAdvanced advanced && advanced.step().phase() == SiteSwitch.Phase.REJOINING) {
+            return known.withTimelines(
+                    1, before.spentTimeline().orElse(leader.timeline()).value());
+        }
+        if (next.isStandby() || event instanceof ClusterAdopted) {
+            return known.withoutOpenRanges();
+        }
+        if (before.isStandby()) {
+            // The journal does not follow the timelines of an upstream.
+            return known.withTimelines(1, GivenUp.OPEN);
+        }
+        if (event instanceof FailoverStarted started) {
+            return byFailover(known, leader, started);
+        }
+        if (event instanceof SwitchoverLeaderStopped stopped) {
+            return known.withTail(leader.timeline(), stopped.endOfWal());
+        }
+        if (event instanceof MajorUpgradeAdvanced advanced && advanced.primary().isPresent()) {
+            return known.withTimelines(1, advanced.primary().get().timeline().value() - 1);
+        }
+        return known;
+    }
+
+    /** A failover gives up what follows the candidate's position. Where that is not on the primary's timeline, it gives up all that the candidate lacks. */
+    private GivenUp byFailover(GivenUp known, Leadership leader, FailoverStarted started) {
+        var isUnbounded = started.restored().isPresent() || acceptsAnyLoss(started);
+        if (started.to().equals(leader.instance()) && !isUnbounded) {
+            return started.shared()
+                    .map(wal -> known.withTail(wal.timeline(), wal.end()))
+                    .orElse(known);
+        }
+        return next.change()
+                .flatMap(LeadershipChange::inherited)
+                .filter(_ -> !isUnbounded)
+                .map(position -> known.withTail(leader.timeline(), position))
+                .orElseGet(() -> known.withTimelines(1, leader.timeline().value()));
+    }
+
+    private static boolean acceptsAnyLoss(FailoverStarted started) {
+        return started.possibleLoss()
+                        .filter(loss -> loss.atMostBytes().isEmpty())
+                        .isPresent()
+                && started.evidence().stream()
+                        .anyMatch(
+                                evidence -> evidence instanceof Evidence.OrderedByOperator(var force, var _) && force);
+    }
+
+    /**
+     * A candidate may have been promoted on its reserved timeline although its attempt was aborted. One that has won without reporting that timeline
+     * may be replaced before it does.
+     */
+    private GivenUp withAbortedCandidate(GivenUp known) {
+        return TimelineNumbers.reserved(before)
+                .filter(reserved -> next.spentTimeline()
+                        .filter(spent -> spent.compareTo(reserved) >= 0)
+                        .isPresent())
+                .filter(_ ->
+                        hasChangeEnded() && next.lifecycle() == Lifecycle.MANAGED && !(event instanceof ClusterAdopted))
+                .map(reserved -> known.withTimelines(reserved.value(), reserved.value()))
+                .orElse(known);
+    }
+
+    /** What was given up of the timeline that the primary writes is withdrawn. A restore may take the number of one that it has given up. */
+    private GivenUp unlessWritten(GivenUp known) {
+        if (next.leader().isEmpty() || next.isStandby() || next.change().isPresent() || hasRestored()) {
+            return known;
+        }
+        var leader = next.leader().get();
+        var hasNewTimeline = !before.leader().map(Leadership::timeline).equals(Optional.of(leader.timeline()));
+        // Until its promotion is reported, the journal names the predecessor's timeline as that of a new primary.
+        var goesOn = hasChangeEnded() && before.isLedBy(leader.instance()) && !awaitsPromotion(known);
+        return hasNewTimeline || goesOn || event instanceof ClusterAdopted ? known.writing(leader.timeline()) : known;
+    }
+
+    private static boolean awaitsPromotion(GivenUp known) {
+        return !known.equals(known.withoutOpenRanges());
+    }
+
+    private boolean hasChangeEnded() {
+        return before.change().isPresent()
+                && !before.change()
+                        .map(LeadershipChange::epoch)
+                        .equals(next.change().map(LeadershipChange::epoch));
+    }
+
+    private boolean hasCandidateWon() {
+        return before.change().map(LeadershipChange::epoch).equals(next.leader().map(Leadership::epoch));
+    }
+
+    private boolean hasRestored() {
+        return before.change().orElse(null) instanceof LeadershipChange.Failover failover
+                && failover.restored().isPresent()
+                && hasCandidateWon();
+    }
+}
