@@ -62,6 +62,15 @@ class DiscardRuleTest {
     }
 
     @Test
+    void aRestoreGivesUpWhatLedToItsTimelineAndNoOtherEndOfAnEarlierOne() {
+        var restored = past(3, "1 0/100", 2000, false);
+        var givenUp = NOTHING.withHistoryUpTo(2, 2);
+
+        assertThat(inCluster(SUCCESSOR, restored, givenUp)).isEqualTo(Verdict.DISCARDS);
+        assertThat(inCluster(OLD_PRIMARY, restored, givenUp)).isEqualTo(Verdict.KEEPS);
+    }
+
+    @Test
     void aPositionSaysNothingOfAnotherForkWithTheSameNumber() {
         var otherFork = past(2, "1 0/800", 900, false);
         var primary = past(3, "1 0/500\n2 0/600", 2000, false);

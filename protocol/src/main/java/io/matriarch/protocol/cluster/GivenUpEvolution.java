@@ -51,15 +51,16 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         }
         var leader = before.leader().get();
         if (event instanceof SiteSwitchAdvanced advanced && advanced.step().phase() == SiteSwitch.Phase.REJOINING) {
-            return known.withTimelines(
-                    1, before.spentTimeline().orElse(leader.timeline()).value());
+            return known.withHistoryUpTo(
+                    leader.timeline().value(),
+                    before.spentTimeline().orElse(leader.timeline()).value());
         }
         if (next.isStandby() || event instanceof ClusterAdopted) {
             return known.withoutOpenRanges();
         }
         if (before.isStandby()) {
-            // The journal does not follow the timelines of an upstream.
-            return known.withTimelines(1, GivenUp.OPEN);
+            // The journal does not follow the timelines of an upstream, so the leader may be on a later one.
+            return known.withTimelines(leader.timeline().value(), GivenUp.OPEN);
         }
         if (event instanceof FailoverStarted started) {
             return byFailover(known, leader, started);
@@ -85,7 +86,8 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
                 .flatMap(LeadershipChange::inherited)
                 .filter(_ -> !isUnbounded)
                 .map(position -> known.withTail(leader.timeline(), position))
-                .orElseGet(() -> known.withTimelines(1, leader.timeline().value()));
+                .orElseGet(() -> known.withHistoryUpTo(
+                        leader.timeline().value(), leader.timeline().value()));
     }
 
     private static boolean acceptsAnyLoss(FailoverStarted started) {

@@ -109,25 +109,29 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
                         .isPresent();
     }
 
-    private boolean covers(GivenUp givenUp, Lsn fork, List<Stretch> lost, List<Stretch> shared) {
-        return givenUp.system().equals(ours.system())
-                && lost.stream().allMatch(stretch -> covers(givenUp, stretch, fork.max(stretch.begin()), shared));
-    }
-
     /**
      * Nothing is given up of the timeline that the other server is on. A position counts only on a timeline of its history: another fork of the
-     * same number has other WAL there.
+     * same number has other WAL there. A whole timeline includes what led to it, on timelines that the journal does not know.
      */
-    private boolean covers(GivenUp givenUp, Stretch stretch, Lsn start, List<Stretch> shared) {
-        var isShared = shared.stream()
-                .anyMatch(other -> other.timeline().equals(stretch.timeline())
-                        && other.begin().equals(stretch.begin()));
-        if (isShared && stretch.timeline().equals(theirs.history().current())) {
-            return false;
+    private boolean covers(GivenUp givenUp, Lsn fork, List<Stretch> lost, List<Stretch> shared) {
+        var inherited = Optional.<Lsn>empty();
+        for (var stretch : lost.reversed()) {
+            var isShared = shared.stream()
+                    .anyMatch(other -> other.timeline().equals(stretch.timeline())
+                            && other.begin().equals(stretch.begin()));
+            var named = givenUp.from(stretch.timeline());
+            var from = named.isPresent() ? named : inherited;
+            inherited = from.filter(Lsn.ZERO::equals);
+            var isCovered = inherited.isPresent()
+                    || (isShared
+                            && from.filter(position -> hasNoRecordBetween(fork.max(stretch.begin()), position))
+                                    .isPresent());
+            if (!isCovered
+                    || (isShared && stretch.timeline().equals(theirs.history().current()))) {
+                return false;
+            }
         }
-        return givenUp.from(stretch.timeline())
-                .filter(from -> from.equals(Lsn.ZERO) || (isShared && hasNoRecordBetween(start, from)))
-                .isPresent();
+        return givenUp.system().equals(ours.system());
     }
 
     /** A position on which a decision relied may lie inside a record. The next timeline then begins before that record. */

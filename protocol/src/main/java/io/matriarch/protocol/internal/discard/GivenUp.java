@@ -67,6 +67,16 @@ public record GivenUp(SystemIdentifier system, List<Range> ranges) {
         return first > last ? this : with(new Range(first, last, Lsn.ZERO));
     }
 
+    /** Gives up those timelines, and the rest of each whose end is given up already. */
+    public GivenUp withHistoryUpTo(int first, int last) {
+        return ranges.stream()
+                .reduce(
+                        nothing(system),
+                        (all, range) -> all.withTimelines(range.first(), range.last()),
+                        (_, all) -> all)
+                .withTimelines(first, last);
+    }
+
     /** What either has given up. */
     public GivenUp and(GivenUp other) {
         return other.system.equals(system)
