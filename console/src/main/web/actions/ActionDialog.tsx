@@ -37,6 +37,22 @@ export function ActionDialog({ action, cluster, stale, onClose }: Props) {
   );
 }
 
+/** What the previewed command would destroy. A server of an earlier release does not say. */
+function Destroys({ items }: { items: Preview["destroys"] }) {
+  if (!items) return null;
+  if (items.length === 0) return <p>Destroys: nothing</p>;
+  return (
+    <>
+      <p>Destroys:</p>
+      <ul className="facts">
+        {items.map(({ what }) => (
+          <li key={what}>{what}</li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
 function Confirmation({
   action,
   cluster,
@@ -98,6 +114,7 @@ function Confirmation({
         <h3>Preview</h3>
         {action.dryRun && <Loaded from={preview}>{({ decision }) => <DecisionView decision={decision} />}</Loaded>}
         {preview.data?.accepted !== false && action.effects(reviewed).map((effect) => <p key={effect}>{effect}</p>)}
+        {preview.data?.accepted && <Destroys items={preview.data.destroys} />}
         {[...(action.warnings?.(cluster) ?? []), ...(preview.data?.warnings ?? [])].map((warning) => (
           <Notice key={warning} tone="warning">
             {warning}

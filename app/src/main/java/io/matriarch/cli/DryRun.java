@@ -42,6 +42,7 @@ final class DryRun {
                     .formatted(decision.headline(), preview.primary().orElse("unknown")));
             IncidentText.body(decision).forEach(shell::say);
             preview.warnings().forEach(warning -> shell.say("warning: " + warning));
+            DestroysText.lines(preview.destroys()).forEach(shell::say);
         }
         if (!preview.accepted()) {
             throw CliFailure.failed("dry run: would be refused (%s): %s"

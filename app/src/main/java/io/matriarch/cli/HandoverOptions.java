@@ -57,6 +57,9 @@ final class HandoverOptions {
         plan.notes().forEach(note -> text.say("note: " + note));
         if (plan.answer().isEmpty()) {
             plan.steps().forEach(step -> text.say("step: " + step));
+        }
+        DestroysText.lines(plan.destroys()).forEach(text::say);
+        if (plan.answer().isEmpty()) {
             text.say("dry run: nothing was changed");
         } else if (noWait) {
             new OperationStory(server, text).begin(plan.answer().get());

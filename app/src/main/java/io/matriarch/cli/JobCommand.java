@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 abstract class JobCommand extends ChangeCommand {
 
     static final String JSON_HELP =
-            "JSON output is {cluster, status, operation, events}; status is dry-run, started, completed or failed.";
+            "JSON output is {cluster, status, operation, events}, in a dry run with destroys; status is dry-run, started, completed or failed.";
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in

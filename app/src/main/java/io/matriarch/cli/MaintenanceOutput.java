@@ -1,10 +1,15 @@
 package io.matriarch.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.EventBody;
 import io.matriarch.http.wire.WireJson;
+import io.matriarch.protocol.event.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.ScheduleCreated;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.discard.Destruction;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,7 +23,7 @@ record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, boolean
 
     /** For the footer of {@code --help}. */
     static final String JSON_HELP =
-            "JSON output is {cluster, status, operation, schedule, events}; status is dry-run, nothing-to-do, scheduled, started or completed.";
+            "JSON output is {cluster, status, operation, schedule, events}, in a dry run with destroys; status is dry-run, nothing-to-do, scheduled, started or completed.";
 
     Shell progress() {
         return json ? new Shell(shell.err(), shell.err(), shell.environment(), shell.ticker(), shell.sleeper()) : shell;
@@ -28,10 +33,36 @@ record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, boolean
         answer.warning().ifPresent(warning -> shell.warn("matriarch: warning: " + warning));
         if (json || answer.events().isEmpty()) {
             print(answer, "dry-run");
-            return;
+        } else {
+            tell(answer.events());
         }
+        sayDestroys(answer);
+    }
+
+    private void sayDestroys(AnswerBody answer) {
+        if (!json) {
+            DestroysText.lines(destroys(answer)).forEach(shell::say);
+        }
+    }
+
+    /** The rehearsal of a major upgrade finds the slots that would be lost after its command was answered. */
+    private Optional<List<DestructionBody>> destroys(AnswerBody answer) {
+        var slots = answer.events().stream()
+                .flatMap(event -> EventBody.read(event).stream())
+                .flatMap(event -> event instanceof MajorUpgradeStepEnded ended
+                        ? ended.result().lostSlots().stream()
+                        : Stream.empty())
+                .map(slot -> new Destruction(
+                        Destruction.Kind.SLOT, "replication slot %s, which cannot carry over".formatted(slot)))
+                .toList();
+        return answer.destroys()
+                .map(known -> Stream.concat(known.stream(), DestructionBody.of(cluster, slots).stream())
+                        .toList());
+    }
+
+    private void tell(List<JsonNode> events) {
         var printer = new EventPrinter(shell);
-        for (var event : answer.events()) {
+        for (var event : events) {
             if (EventBody.read(event).orElse(null) instanceof ScheduleCreated created) {
                 shell.say("dry run: would schedule a %s for %s"
                         .formatted(created.what().words(), created.due()));
@@ -50,6 +81,9 @@ record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, boolean
             print(answer, "scheduled");
         } else if (waited || answer.operation().isEmpty()) {
             print(answer, dryRun ? "dry-run" : "completed");
+            if (dryRun) {
+                sayDestroys(answer);
+            }
         } else {
             print(answer, "started");
         }
@@ -67,6 +101,9 @@ record MaintenanceOutput(Shell shell, ClusterName cluster, boolean json, boolean
                             schedule(answer)
                                     .filter(_ -> status.equals("scheduled"))
                                     .orElse(null));
+            destroys(answer)
+                    .filter(_ -> !status.equals("started"))
+                    .ifPresent(all -> node.set("destroys", WireJson.lenient().valueToTree(all)));
             node.putArray("events").addAll(answer.events());
             shell.say(node.toPrettyString());
         } else if (answer.events().isEmpty()) {

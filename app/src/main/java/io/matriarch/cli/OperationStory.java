@@ -92,7 +92,8 @@ final class OperationStory {
 
     /** {@code answer} with all events that have been printed. */
     AnswerBody soFar(AnswerBody answer) {
-        return new AnswerBody(answer.operation(), answer.sequence(), List.copyOf(told));
+        return new AnswerBody(
+                answer.operation(), answer.sequence(), List.copyOf(told), Optional.empty(), answer.destroys());
     }
 
     private Optional<OperationEnd> endOf(OperationId operation, JsonNode event) {

@@ -42,6 +42,7 @@ final class PlanStory {
                         .formatted(notice.line() == 0 ? "" : "line %d: ".formatted(notice.line()), notice.sentence()))
                 .toList();
         lines.addAll(adjusted.subList(0, Math.min(MOST_SENTENCES, adjusted.size())));
+        lines.addAll(DestroysText.lines(body.destroys()));
         return lines;
     }
 

@@ -6,6 +6,7 @@ import io.matriarch.host.Prepare;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.runtime.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,6 +88,11 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
                         .filter(finding -> finding.severity() != Finding.Severity.OK)
                         .toList())
                 .forEach(shell::say);
+        if (result.stage() == Prepare.Stage.PLANNED) {
+            DestroysText.listing(
+                            result.destroys().stream().map(Destruction::what).toList())
+                    .forEach(shell::say);
+        }
         shell.say(conclusion(result));
         return ExitCode.DONE;
     }

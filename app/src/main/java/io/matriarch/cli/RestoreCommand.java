@@ -125,7 +125,7 @@ final class RestoreCommand extends OperationCommand {
     @Option(
             names = "--dry-run",
             description =
-                    "Show host, backup, timeline, what would be discarded and the expected time. Exits with 1 if the restore would be refused.")
+                    "Show host, backup, timeline, what would be destroyed and the expected time. Exits with 1 if the restore would be refused.")
     private boolean dryRun;
 
     @Mixin
@@ -155,7 +155,10 @@ final class RestoreCommand extends OperationCommand {
         if (dryRun) {
             var plan = server.post(Paths.restore(cluster) + "/plan", request(), RestorePlanBody.class);
             plan.warnings().forEach(warning -> shell().warn("matriarch: warning: " + warning));
-            format.show(shell(), plan, () -> lines(plan).forEach(shell()::say));
+            format.show(shell(), plan, () -> {
+                lines(plan).forEach(shell()::say);
+                DestroysText.lines(plan.destroys()).forEach(shell()::say);
+            });
         }
         return dryRun;
     }
@@ -168,7 +171,6 @@ final class RestoreCommand extends OperationCommand {
                         .formatted(plan.backup(), plan.repository(), Amounts.bytes(plan.bytes()), plan.majorVersion()),
                 "  Timeline  %d, with about %s of WAL to replay"
                         .formatted(plan.timeline(), Amounts.bytes(plan.walBytes())),
-                "  Discards  " + plan.discards(),
                 "  Expected  about %s, by %s"
                         .formatted(Amounts.duration(Duration.ofSeconds(plan.expectedSeconds())), plan.estimatedFrom()));
     }

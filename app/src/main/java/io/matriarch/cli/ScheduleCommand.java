@@ -144,6 +144,9 @@ final class ScheduleCommand extends CommandGroup {
             if (chosen.isEmpty()) {
                 lines.accept("no operations are scheduled");
             }
+            if (dryRun) {
+                lines.accept(DestroysText.NOTHING);
+            }
             output.show(shell(), chosen, () -> {});
             return ExitCode.DONE;
         }

@@ -1,11 +1,13 @@
 package io.matriarch.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -13,7 +15,7 @@ import picocli.CommandLine.Option;
 abstract class SiteChangeCommand extends ChangeCommand {
 
     static final String JSON_HELP =
-            "JSON output is {cluster, status, operation, token, plan, events}; status is dry-run, nothing-to-do, started or completed.";
+            "JSON output is {cluster, status, operation, token, plan, destroys, events}; status is dry-run, nothing-to-do, started or completed.";
 
     private static final Duration POLL = Duration.ofMillis(500);
 
@@ -39,6 +41,8 @@ abstract class SiteChangeCommand extends ChangeCommand {
     private final String action;
     private final Duration patience;
     private List<String> plan = List.of();
+    private Optional<List<DestructionBody>> destroys = Optional.of(List.of());
+    private List<String> printed = List.of();
 
     /** The JSON output. */
     record Result(
@@ -47,6 +51,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
             Optional<String> operation,
             Optional<String> token,
             List<String> plan,
+            Optional<List<DestructionBody>> destroys,
             List<JsonNode> events) {}
 
     /** @param patience for how long a refusal that {@link #mayPass} is waited out */
@@ -114,7 +119,11 @@ abstract class SiteChangeCommand extends ChangeCommand {
         for (var first = true; ; first = false) {
             var issued = issuedToken(server);
             if (issued.isPresent()) {
-                return new Result(cluster().value(), "nothing-to-do", Optional.empty(), issued, List.of(), List.of());
+                if (dryRun) {
+                    progress().say(DestroysText.NOTHING);
+                }
+                return new Result(
+                        cluster().value(), "nothing-to-do", Optional.empty(), issued, List.of(), destroys, List.of());
             }
             AnswerBody answer;
             try {
@@ -132,7 +141,13 @@ abstract class SiteChangeCommand extends ChangeCommand {
             answer.warning().ifPresent(warning -> shell().warn("matriarch: warning: " + warning));
             return dryRun
                     ? new Result(
-                            cluster().value(), "dry-run", Optional.empty(), Optional.empty(), plan, answer.events())
+                            cluster().value(),
+                            "dry-run",
+                            Optional.empty(),
+                            Optional.empty(),
+                            plan,
+                            destroys,
+                            answer.events())
                     : await(server, answer);
         }
     }
@@ -141,10 +156,13 @@ abstract class SiteChangeCommand extends ChangeCommand {
     private AnswerBody send(ServerClient server) {
         var path = Paths.site(cluster()) + "/" + action;
         var preview = server.post(path, request(true), AnswerBody.class);
-        var lines = prepare(server, preview);
-        if (!lines.equals(plan)) {
-            plan = lines;
-            plan.forEach(line -> progress().say("plan: " + line));
+        plan = prepare(server, preview);
+        destroys = preview.destroys();
+        var lines = Stream.concat(plan.stream().map(line -> "plan: " + line), DestroysText.lines(destroys).stream())
+                .toList();
+        if (!lines.equals(printed)) {
+            printed = lines;
+            lines.forEach(progress()::say);
         }
         return dryRun ? preview : server.post(path, request(false), AnswerBody.class);
     }
@@ -171,6 +189,7 @@ abstract class SiteChangeCommand extends ChangeCommand {
                         .flatMap(event -> SiteStory.tokenIn(event).stream())
                         .findFirst(),
                 plan,
+                destroys,
                 story.printed());
     }
 }

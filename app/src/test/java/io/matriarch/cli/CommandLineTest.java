@@ -520,7 +520,7 @@ class CommandLineTest {
     void onlyPrintsThePlanOnADryRun() throws Exception {
         var result = matriarch("apply", inventory().toString(), "--dry-run");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).contains("create the cluster", "dry run: nothing was changed");
+        assertThat(result.out()).contains("create the cluster", "destroys: nothing", "dry run: nothing was changed");
         assertThat(api.clusters.commands()).isEmpty();
     }
 

@@ -186,7 +186,8 @@ class ExplainCommandsTest {
         given(aCluster().hostVanishes(3));
 
         assertThat(matriarch("switchover", "pg-test", "--dry-run").out())
-                .startsWith("dry run: would switch over to pg-test-2");
+                .startsWith("dry run: would switch over to pg-test-2")
+                .contains("destroys: nothing");
         var refused = matriarch("switchover", "pg-test", "--dry-run", "--candidate", "pg-test-3");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).contains("would be refused", "its agent is unreachable");

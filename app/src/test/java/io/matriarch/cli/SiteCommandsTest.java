@@ -243,8 +243,10 @@ final class SiteCommandsTest {
                 return clusters.accepted(name, null);
             }
             return command.dryRun()
-                    ? CompletableFuture.completedStage(CommandAnswer.preview(
-                            clusters.sequence(name), new Decision.Accepted(Optional.of(SWITCH), List.of(events))))
+                    ? CompletableFuture.completedStage(((CommandAnswer.Accepted) CommandAnswer.preview(
+                                    clusters.sequence(name),
+                                    new Decision.Accepted(Optional.of(SWITCH), List.of(events))))
+                            .destroying(List.of()))
                     : clusters.accepted(name, SWITCH, events);
         });
     }

@@ -125,7 +125,7 @@ final class BackupsSystemIT {
         awaitBackups();
 
         assertThat(cluster.succeeds("restore", NAME, "--time", first, "--dry-run"))
-                .contains("Host      " + cluster.primary(), "Timeline", "Discards  every commit after", "Expected");
+                .contains("Host      " + cluster.primary(), "Timeline", "destroys:", "every commit after", "Expected");
         restore(first, "1", 14);
         restore(third, "1,2,3", 14);
 

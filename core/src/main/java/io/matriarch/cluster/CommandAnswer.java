@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.discard.Destruction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,15 +25,23 @@ public sealed interface CommandAnswer {
      * Persisted and under way or done.
      *
      * @param warning what the caller might expect and does not get
+     * @param destroys what the command would destroy; present only in the answer to a dry run
      */
     record Accepted(
             Optional<OperationId> operation,
             List<Recorded> events,
             long sequence,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Destruction>> destroys)
             implements CommandAnswer {
         public Accepted {
             events = List.copyOf(events);
+        }
+
+        /** Of a command that is no dry run. */
+        public Accepted(
+                Optional<OperationId> operation, List<Recorded> events, long sequence, Optional<String> warning) {
+            this(operation, events, sequence, warning, Optional.empty());
         }
 
         /** Without a warning. */
@@ -54,7 +63,19 @@ public sealed interface CommandAnswer {
 
         /** The same with a warning. */
         public Accepted warning(String text) {
-            return new Accepted(operation, events, sequence, Optional.of(text));
+            return new Accepted(operation, events, sequence, Optional.of(text), destroys);
+        }
+
+        /** The same with {@code more} at the end of the list of what it would destroy. */
+        public Accepted destroying(List<Destruction> more) {
+            var all = new ArrayList<>(destroys.orElse(List.of()));
+            all.addAll(more);
+            return new Accepted(
+                    operation,
+                    events,
+                    sequence,
+                    warning,
+                    Optional.of(all.stream().distinct().toList()));
         }
     }
 

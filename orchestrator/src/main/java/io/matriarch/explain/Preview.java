@@ -1,17 +1,22 @@
 package io.matriarch.explain;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.LiveInputs;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.story.EventSentences;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +27,7 @@ import java.util.Optional;
  *
  * @param accepted false if it would be refused; {@code decision} then has the code and the reason
  * @param decision in quorum mode, the one that would follow once the reachable standbys have detached
+ * @param destroys what the command deletes, overwrites or gives up; empty if nothing
  */
 @Schema("Preview")
 public record Preview(
@@ -29,7 +35,18 @@ public record Preview(
         @Is(InstanceId.class) Optional<String> primary,
         boolean accepted,
         DecisionReport decision,
-        List<String> warnings) {
+        List<String> warnings,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
+
+    /** Without a statement of what it destroys. */
+    public Preview(
+            String cluster,
+            Optional<String> primary,
+            boolean accepted,
+            DecisionReport decision,
+            List<String> warnings) {
+        this(cluster, primary, accepted, decision, warnings, Optional.empty());
+    }
 
     /** Decides {@code command} as the actor of {@code view} would, and records nothing. */
     public static Preview of(ClusterView view, ClusterCommand command, Instant now) {
@@ -45,8 +62,17 @@ public record Preview(
         }
         var primary = state.leader().map(Leadership::instance);
         var warnings = new ArrayList<String>();
+        var destroys = new ArrayList<Destruction>();
+        ruling.loss()
+                .filter(loss -> !loss.equals(PossibleLoss.NONE))
+                .ifPresent(loss -> destroys.add(new Destruction(
+                        Destruction.Kind.WAL,
+                        "the commits of %s that the new primary lacks: %s"
+                                .formatted(primary.orElseThrow(), EventSentences.words(loss)))));
         ruling.target().ifPresent(next -> {
             var slots = RiskAssessment.lostSlots(seen, primary.orElseThrow(), next);
+            slots.forEach(slot -> destroys.add(new Destruction(
+                    Destruction.Kind.SLOT, "replication slot %s, which is not ready on %s".formatted(slot, next))));
             if (!slots.isEmpty()) {
                 warnings.add(RiskAssessment.slotsSentence(slots, next));
             }
@@ -60,6 +86,7 @@ public record Preview(
                 primary.map(InstanceId::value),
                 decision instanceof Decision.Accepted,
                 DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed())),
-                warnings);
+                warnings,
+                Optional.of(DestructionBody.of(state.name(), destroys)));
     }
 }

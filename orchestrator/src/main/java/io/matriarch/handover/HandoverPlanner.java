@@ -47,7 +47,18 @@ public interface HandoverPlanner {
      * @param passwords of the superuser, the replication role and the monitoring role, by their names in the secret store, as far as they are known
      */
     record Adoption(
-            boolean fromPatroni, List<String> members, List<String> notes, SortedMap<String, Secret> passwords) {}
+            boolean fromPatroni,
+            List<String> members,
+            List<String> notes,
+            SortedMap<String, Secret> passwords,
+            List<String> droppedSlots) {
+
+        /** Of servers that stream without slots. */
+        public Adoption(
+                boolean fromPatroni, List<String> members, List<String> notes, SortedMap<String, Secret> passwords) {
+            this(fromPatroni, members, notes, passwords, List.of());
+        }
+    }
 
     /** An inventory for running servers. */
     Description describe(Servers servers);

@@ -146,7 +146,8 @@ public final class SurveyingPlanner implements HandoverPlanner {
             }
         }
         HandoverFailure.throwIfAny(obstacles);
-        return new Adoption(survey.patroni().isPresent(), AdoptionNotes.members(survey), notes, passwords);
+        return new Adoption(
+                survey.patroni().isPresent(), AdoptionNotes.members(survey), notes, passwords, survey.formerSlots());
     }
 
     private static SortedMap<String, Secret> secrets(

@@ -29,9 +29,9 @@ record EtcdCertificates(Instant now, SecureRandom random) {
     static final String DIRECTORY = "/etc/matriarch-etcd";
 
     /** etcd reads a key and its certificate for each connection. They share a file, so that one rename renews both. */
-    private static final String MEMBER_FILE = DIRECTORY + "/member.pem";
+    static final String MEMBER_FILE = DIRECTORY + "/member.pem";
 
-    private static final String TRUST_FILE = DIRECTORY + "/ca.crt";
+    static final String TRUST_FILE = DIRECTORY + "/ca.crt";
     private static final String AUTHORITY_FILE = DIRECTORY + "/ca.pem";
 
     /** The peer port accepts only this name, so that an agent's certificate is of no use there. */

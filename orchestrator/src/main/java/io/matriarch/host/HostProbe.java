@@ -71,7 +71,12 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         questions.add("etcd:");
         if (host.etcd().isPresent()) {
             questions.add("unit:" + EtcdPlanner.UNIT);
-            questions.add("checksum:" + EtcdPlanner.UNIT_FILE);
+            Stream.of(
+                            EtcdPlanner.UNIT_FILE,
+                            EtcdPlanner.CONFIG_FILE,
+                            EtcdCertificates.MEMBER_FILE,
+                            EtcdCertificates.TRUST_FILE)
+                    .forEach(file -> questions.add("checksum:" + file));
             questions.add("directory:" + EtcdPlanner.DATA_DIRECTORY);
         }
         return Stream.concat(Stream.of(layout.user()), questions.stream().distinct())
@@ -89,8 +94,11 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
         instance.settings()
                 .around()
                 .virtualAddress()
-                .ifPresent(
-                        vip -> questions.add("sudo:" + new VirtualIpRule(layout.user(), instance.id(), vip).example()));
+                .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
+                .ifPresent(rule -> {
+                    questions.add("sudo:" + rule.example());
+                    questions.add("checksum:" + rule.file().path());
+                });
         for (var extension : instance.settings().extensions()) {
             questions.add("extension:" + extension);
             questions.add("sudo:" + HostChecks.APT_UPDATE);

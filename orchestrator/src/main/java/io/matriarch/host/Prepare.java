@@ -4,6 +4,7 @@ import static io.matriarch.host.Installation.ORCHESTRATOR;
 
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.runtime.SecureChance;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.ssh.ShellSession;
@@ -53,8 +54,17 @@ public final class Prepare {
             InstantSource clock,
             Sleeper sleeper) {}
 
-    /** @param steps how many were planned */
-    public record Result(Stage stage, int steps, List<Finding> findings) {}
+    /**
+     * @param steps how many were planned
+     * @param destroys in a dry run, what the steps would overwrite or remove
+     */
+    public record Result(Stage stage, int steps, List<Finding> findings, List<Destruction> destroys) {
+
+        /** Of a run that is no dry run. */
+        public Result(Stage stage, int steps, List<Finding> findings) {
+            this(stage, steps, findings, List.of());
+        }
+    }
 
     /** How far it has come. */
     public enum Stage {
@@ -152,7 +162,15 @@ public final class Prepare {
                     .forEach(
                             host -> host.steps().forEach(step -> say(host.host().name(), step.description())));
             members.steps().forEach(step -> say("etcd", step.description()));
-            return result(Stage.PLANNED, count);
+            var replaced = local.stream()
+                    .filter(step -> step.replaces() && Files.exists(step.file()))
+                    .map(LocalStep::file)
+                    .toList();
+            return new Result(
+                    Stage.PLANNED,
+                    count,
+                    result(Stage.PLANNED, count).findings(),
+                    PrepareDestructions.of(replaced, hosts, remote, members));
         }
         findings.clear();
         findings.addAll(members.findings());

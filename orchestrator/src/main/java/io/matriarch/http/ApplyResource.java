@@ -6,6 +6,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.dcs.internal.EtcdChanges;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.wire.AnswerBody;
@@ -22,6 +23,7 @@ import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.SecretSource;
 import io.matriarch.inventory.internal.HostLookup;
+import io.matriarch.inventory.internal.discard.ApplyDestructions;
 import io.matriarch.inventory.yaml.YamlReader;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.protocol.access.Attribution;
@@ -32,6 +34,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.repository.internal.RepositoryCheck;
 import java.time.Duration;
@@ -232,6 +235,7 @@ final class ApplyResource {
                 yield new Draft(
                         inventory,
                         planned.plan(),
+                        ApplyDestructions.of(planned.plan(), inventory, current),
                         changed,
                         unheeded,
                         drifts,
@@ -379,6 +383,7 @@ final class ApplyResource {
     /**
      * What is about to be done.
      *
+     * @param planned what {@code plan} destroys
      * @param passwords of clusters that are there, whose password is another now
      * @param unheeded whose declared password is another than the cluster was built with
      * @param drifts what somebody has changed by hand
@@ -388,6 +393,7 @@ final class ApplyResource {
     private record Draft(
             Inventory inventory,
             ApplyPlan plan,
+            SortedMap<ClusterName, List<Destruction>> planned,
             SortedMap<ClusterName, List<String>> passwords,
             SortedMap<ClusterName, List<String>> unheeded,
             SortedMap<ClusterName, DriftReport> drifts,
@@ -397,7 +403,8 @@ final class ApplyResource {
             SortedMap<ClusterName, RepositoryCheck.Verdict> repositories) {
 
         Draft with(SortedMap<ClusterName, RepositoryCheck.Verdict> verdicts) {
-            return new Draft(inventory, plan, passwords, unheeded, drifts, owners, withoutEtcd, etcd, verdicts);
+            return new Draft(
+                    inventory, plan, planned, passwords, unheeded, drifts, owners, withoutEtcd, etcd, verdicts);
         }
 
         private List<ApplyBody.Notice> notices() {
@@ -421,7 +428,24 @@ final class ApplyResource {
                     inventory.clusters().values().stream()
                             .map(declared -> cluster(declared, answers))
                             .toList(),
-                    continueAfter);
+                    continueAfter,
+                    Optional.of(inventory.clusters().keySet().stream()
+                            .flatMap(name -> DestructionBody.of(name, destroys(name)).stream())
+                            .toList()));
+        }
+
+        /** Everything that this apply deletes, overwrites or gives up in that cluster. */
+        private List<Destruction> destroys(ClusterName cluster) {
+            var all = new ArrayList<>(planned.getOrDefault(cluster, List.of()));
+            passwords
+                    .getOrDefault(cluster, List.of())
+                    .forEach(owner ->
+                            all.add(new Destruction(Destruction.Kind.PASSWORD, "the present password of " + owner)));
+            var verdict = repositories.get(cluster);
+            if (verdict != null && verdict.replacesArchiveCommand()) {
+                all.add(new Destruction(Destruction.Kind.SETTING, "the present archive_command"));
+            }
+            return all;
         }
 
         private List<ApplyBody.Step> steps() {

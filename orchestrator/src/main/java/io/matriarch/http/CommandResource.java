@@ -3,6 +3,7 @@ package io.matriarch.http;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.http.wire.AddInstanceRequest;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.BackupRequest;
@@ -88,7 +89,7 @@ final class CommandResource {
             var by = call.attribution();
             return precondition(call, cluster)
                     .thenCompose(holds -> gateway.execute(cluster, command, by))
-                    .thenApply(answer -> answer(warned(answer, warnings), by));
+                    .thenApply(answer -> answer(cluster, warned(answer, warnings), by));
         };
     }
 
@@ -99,16 +100,22 @@ final class CommandResource {
                 : answer;
     }
 
-    private CompletionStage<Void> precondition(Call call, ClusterName cluster) {
+    CompletionStage<Void> precondition(Call call, ClusterName cluster) {
         return call.header(Parameters.IF_MATCH.name())
                 .map(header -> ClusterResource.requireMatch(gateway, cluster, header))
                 .orElseGet(() -> CompletableFuture.completedStage(null));
     }
 
-    static HttpResponse answer(CommandAnswer answer, Attribution by) {
+    static HttpResponse answer(ClusterName cluster, CommandAnswer answer, Attribution by) {
         return switch (answer) {
-            case CommandAnswer.Accepted accepted ->
-                Answers.json(accepted.operation().isPresent() ? 202 : 200, AnswerBody.of(accepted, by));
+            case CommandAnswer.Accepted accepted -> {
+                var body = AnswerBody.of(accepted, by);
+                yield Answers.json(
+                        accepted.operation().isPresent() ? 202 : 200,
+                        accepted.destroys()
+                                .map(all -> body.destroying(DestructionBody.of(cluster, all)))
+                                .orElse(body));
+            }
             case CommandAnswer.Refused refused ->
                 throw new Rejection(
                         Fault.of(refused.refusal()), refused.refusal().sentence());

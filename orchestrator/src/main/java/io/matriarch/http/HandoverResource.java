@@ -7,6 +7,8 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.HandoverCommands;
+import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.wire.AnswerBody;
@@ -32,6 +34,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
@@ -152,7 +155,14 @@ final class HandoverResource {
             DeclaredCluster declared, HandoverPlanner.Adoption plan, boolean dryRun, Attribution by) {
         var name = declared.spec().name();
         var steps = HandoverStep.of(plan.fromPatroni() ? HandoverKind.FROM_PATRONI : HandoverKind.FROM_REPLICATION);
-        var body = body(name, plan.members(), steps, plan.notes());
+        var body = body(
+                name,
+                plan.members(),
+                steps,
+                plan.notes(),
+                plan.droppedSlots().stream()
+                        .map(slot -> slot(slot + " of a member, which gets a new one"))
+                        .toList());
         if (dryRun) {
             return CompletableFuture.completedStage(Answers.json(200, body));
         }
@@ -225,12 +235,28 @@ final class HandoverResource {
                         name,
                         members(state),
                         steps,
-                        Stream.concat(notes.stream(), ofSite.stream()).toList());
+                        Stream.concat(notes.stream(), ofSite.stream()).toList(),
+                        droppedAtRelease(DecisionContext.of(view.orElseThrow(), clock.instant()), steps));
                 return dryRun
                         ? CompletableFuture.completedStage(Answers.json(200, body))
                         : execute(name, command, body, by);
             });
         });
+    }
+
+    private static List<Destruction> droppedAtRelease(DecisionContext context, List<HandoverStep> steps) {
+        var state = context.state();
+        var copies = state.leader().filter(_ -> state.instances().size() > 1).stream()
+                .flatMap(leader -> context.seen().node(leader.instance()).postgres().stream())
+                .flatMap(server -> server.userSlots().ready().stream())
+                .map(name -> slot(name + " on the standbys, unless Patroni keeps it; the primary's stays"));
+        var replaced = context.members(_ -> steps.contains(HandoverStep.RESUME_PATRONI)).stream()
+                .map(id -> slot(id.slotName() + " of a member, unless Patroni uses that name too"));
+        return Stream.concat(copies, replaced).toList();
+    }
+
+    private static Destruction slot(String which) {
+        return new Destruction(Destruction.Kind.SLOT, "replication slot " + which);
     }
 
     /** Outside a dry run a refusal is left to the cluster, which records it. */
@@ -259,14 +285,19 @@ final class HandoverResource {
     }
 
     private static HandoverBody body(
-            ClusterName name, List<String> members, List<HandoverStep> steps, List<String> notes) {
+            ClusterName name,
+            List<String> members,
+            List<HandoverStep> steps,
+            List<String> notes,
+            List<Destruction> destroys) {
         return new HandoverBody(
                 name.value(),
                 true,
                 members,
                 steps.stream().map(HandoverStep::sentence).toList(),
                 notes,
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(DestructionBody.of(name, destroys)));
     }
 
     private CompletionStage<HttpResponse> execute(
@@ -287,7 +318,8 @@ final class HandoverResource {
                                 plan.members(),
                                 plan.steps(),
                                 plan.notes(),
-                                Optional.of(AnswerBody.of(accepted, by))));
+                                Optional.of(AnswerBody.of(accepted, by)),
+                                plan.destroys()));
         });
     }
 

@@ -84,7 +84,7 @@ record RestoreResource(RestorePlanning planning) {
                 var warnings = new ArrayList<>(warnings(context, planner, plan, asked));
                 RunningOperations.commitWarning(context.state(), requireAccepted(context, pinned(plan, asked)))
                         .ifPresent(warnings::add);
-                return Answers.json(200, RestorePlanBody.of(context.state(), asked.restoration(), plan, warnings));
+                return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, warnings));
             });
         });
     }

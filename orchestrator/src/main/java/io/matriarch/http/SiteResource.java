@@ -3,6 +3,7 @@ package io.matriarch.http;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.internal.SiteBody;
 import io.matriarch.http.wire.internal.SiteRequests;
@@ -105,10 +106,19 @@ final class SiteResource {
         return view(call)
                 .thenCompose(view -> peerOf(view.state(), call.caller()))
                 .thenCompose(peer -> new CommandResource(gateway)
-                        .carryOut(_ -> check)
-                        .handle(call)
-                        .thenCompose(_ -> gateway.execute(peer, demote, by)))
-                .thenApply(answer -> CommandResource.answer(answer, by));
+                        .precondition(call, call.cluster())
+                        .thenCompose(_ -> gateway.execute(call.cluster(), check, by))
+                        .thenCompose(checked -> checked instanceof CommandAnswer.Accepted ready
+                                ? gateway.execute(peer, demote, by).thenApply(answer -> withLossesOf(ready, answer))
+                                : CompletableFuture.completedStage(checked))
+                        .thenApply(answer -> CommandResource.answer(peer, answer, by)));
+    }
+
+    /** Each site knows of slots that would be lost. */
+    private static CommandAnswer withLossesOf(CommandAnswer.Accepted standby, CommandAnswer answer) {
+        return answer instanceof CommandAnswer.Accepted accepted
+                ? standby.destroys().map(accepted::destroying).orElse(accepted)
+                : answer;
     }
 
     private CompletionStage<ClusterName> peerOf(ClusterState standby, Caller caller) {

@@ -28,6 +28,11 @@ final class RestoreResourceTest {
                             .path("instance")
                             .asText())
                     .isEqualTo("pg-test-2");
+            assertThat(api.post(PATH + "/plan", body.formatted(target))
+                            .json()
+                            .path("destroys")
+                            .findValuesAsText("kind"))
+                    .startsWith("wal", "data-directory", "data-directory");
             assertThat(api.post(PATH, body.formatted(TestApi.START)).json().toString())
                     .contains("not-restorable", "no backup from before", "pg-test-1: its agent is unreachable");
             assertThat(api.clusters.commands()).isEmpty();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.http.wire.internal.EventFields;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.access.Attribution;
@@ -22,16 +23,28 @@ import java.util.function.UnaryOperator;
  * @param sequence sequence number of the cluster's latest event after the command
  * @param events events that the command added to the journal
  * @param warning present if etcd does not have a pause yet, so that agents may still fail over by themselves
+ * @param destroys only in a dry run: what the command would delete, overwrite or give up; empty if nothing
  */
 @Schema("Answer")
 public record AnswerBody(
         Optional<String> operation,
         @Range(min = 0) long sequence,
         @Is(EventFields.class) List<JsonNode> events,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
 
     public AnswerBody {
         events = List.copyOf(events);
+    }
+
+    /** Of a command that is no dry run. */
+    public AnswerBody(Optional<String> operation, long sequence, List<JsonNode> events, Optional<String> warning) {
+        this(operation, sequence, events, warning, Optional.empty());
+    }
+
+    /** The same as the answer to a dry run. */
+    public AnswerBody destroying(List<DestructionBody> all) {
+        return new AnswerBody(operation, sequence, events, warning, Optional.of(all));
     }
 
     /** Without a warning. */

@@ -1,6 +1,7 @@
 package io.matriarch.http.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.inventory.InventoryNotice;
 import io.matriarch.inventory.PlanStep;
 import io.matriarch.protocol.id.ClusterName;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param notices remarks on the inventory that are not errors
  * @param clusters every cluster of the file; with {@code answer} unless this is a dry run or another part has the cluster
  * @param continueAfter present if clusters remain to be applied: repeat the request with this as {@code after}
+ * @param destroys what the command deletes, overwrites or gives up; empty if nothing
  */
 @Schema("ApplyAnswer")
 public record ApplyBody(
@@ -32,7 +34,8 @@ public record ApplyBody(
         List<Step> steps,
         List<Notice> notices,
         List<Cluster> clusters,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> continueAfter) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> continueAfter,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
 
     /** The kind of a step that repairs what was changed by hand. */
     public static final String REPAIR = "repair";
@@ -41,6 +44,18 @@ public record ApplyBody(
         steps = List.copyOf(steps);
         notices = List.copyOf(notices);
         clusters = List.copyOf(clusters);
+    }
+
+    /** Without a statement of what it destroys. */
+    public ApplyBody(
+            String file,
+            boolean dryRun,
+            boolean changes,
+            List<Step> steps,
+            List<Notice> notices,
+            List<Cluster> clusters,
+            Optional<String> continueAfter) {
+        this(file, dryRun, changes, steps, notices, clusters, continueAfter, Optional.empty());
     }
 
     /** With no cluster remaining. */
@@ -61,7 +76,8 @@ public record ApplyBody(
         next.clusters().stream()
                 .filter(cluster -> cluster.answer().isPresent())
                 .forEach(cluster -> all.put(cluster.name(), cluster));
-        return new ApplyBody(file, dryRun, changes, steps, notices, List.copyOf(all.values()), next.continueAfter());
+        return new ApplyBody(
+                file, dryRun, changes, steps, notices, List.copyOf(all.values()), next.continueAfter(), destroys);
     }
 
     /** The sentences of what was changed by hand, and is or would be repaired. */

@@ -1,5 +1,7 @@
 package io.matriarch.http.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -13,6 +15,7 @@ import java.util.Optional;
  * @param steps what is done, in order
  * @param notes what behaves differently afterwards
  * @param answer absent in a dry run
+ * @param destroys what the command deletes, overwrites or gives up; empty if nothing
  */
 @Schema("Handover")
 public record HandoverBody(
@@ -21,4 +24,17 @@ public record HandoverBody(
         List<String> members,
         List<String> steps,
         List<String> notes,
-        Optional<AnswerBody> answer) {}
+        Optional<AnswerBody> answer,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<DestructionBody>> destroys) {
+
+    /** Without a statement of what it destroys. */
+    public HandoverBody(
+            String cluster,
+            boolean dryRun,
+            List<String> members,
+            List<String> steps,
+            List<String> notes,
+            Optional<AnswerBody> answer) {
+        this(cluster, dryRun, members, steps, notes, answer, Optional.empty());
+    }
+}

@@ -120,7 +120,7 @@ record SiteChecks(SiteView view) {
                                                 : String.join(", ", site.problems())));
     }
 
-    private Stream<String> missingSlots() {
+    Stream<String> missingSlots() {
         return view.server(view.leader()).stream()
                 .flatMap(server -> server.userSlots().ready().stream())
                 .filter(slot ->

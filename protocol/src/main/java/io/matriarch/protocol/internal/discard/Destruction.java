@@ -18,6 +18,8 @@ public record Destruction(Kind kind, String what) {
         PASSWORD,
         SLOT,
         BACKUP,
-        SETTING
+        SETTING,
+        FILE,
+        ETCD_MEMBER
     }
 }

@@ -1,0 +1,31 @@
+package io.matriarch.explain.internal.discard;
+
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.discard.Destruction;
+import io.matriarch.protocol.internal.schema.Is;
+import io.matriarch.protocol.internal.schema.OneOf;
+import io.matriarch.protocol.internal.schema.Schema;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One thing that a command would delete, overwrite or give up.
+ *
+ * @param cluster the cluster whose plan this is
+ * @param what the object, in words
+ */
+@Schema("Destruction")
+public record DestructionBody(
+        @Is(ClusterName.class) String cluster,
+        @OneOf(constantsOf = Destruction.Kind.class) String kind,
+        String what) {
+
+    public static List<DestructionBody> of(ClusterName cluster, List<Destruction> destructions) {
+        return destructions.stream()
+                .map(one -> new DestructionBody(
+                        cluster.value(),
+                        one.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                        one.what()))
+                .toList();
+    }
+}

@@ -1,0 +1,5 @@
+/** What an {@code apply} would destroy, as far as the journal tells. No API. Open {@link ApplyDestructions}. */
+@NullMarked
+package io.matriarch.inventory.internal.discard;
+
+import org.jspecify.annotations.NullMarked;

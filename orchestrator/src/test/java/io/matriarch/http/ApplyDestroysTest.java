@@ -1,0 +1,48 @@
+package io.matriarch.http;
+
+import static io.matriarch.http.DecidingApi.cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Test;
+
+final class ApplyDestroysTest {
+
+    private static final String BEFORE = "pg_users: [{name: app, password: one}], pg_databases: [{name: shop}]";
+
+    private static List<String> destroys(DecidingApi api, String variables, boolean dryRun) throws Exception {
+        var body = api.send("/v1/apply", cluster("main", "10.0.0.1", variables), dryRun)
+                .json();
+        assertThat(body.path("destroys").isArray()).as(body.toString()).isTrue();
+        return StreamSupport.stream(body.path("destroys").spliterator(), false)
+                .map(one -> "%s %s: %s"
+                        .formatted(
+                                one.path("cluster").asText(),
+                                one.path("kind").asText(),
+                                one.path("what").asText()))
+                .toList();
+    }
+
+    @Test
+    void theDryRunAndThePlanListTheSameLosses() throws Exception {
+        try (var api = new DecidingApi()) {
+            assertThat(destroys(api, BEFORE, false)).isEmpty();
+            assertThat(destroys(api, BEFORE, true)).isEmpty();
+            var after = "pg_users: [{name: app, password: two}, {name: old, state: absent}], pg_databases: "
+                    + "[{name: shop, schemas: [{name: tmp, state: absent}], extensions: [{name: hstore, state: absent}]},"
+                    + " {name: scratch, state: absent}]";
+
+            var planned = destroys(api, after, true);
+
+            assertThat(planned)
+                    .containsExactlyInAnyOrder(
+                            "main database: database scratch with all its data",
+                            "main role: role old",
+                            "main schema: schema tmp in database shop",
+                            "main extension: extension hstore in database shop",
+                            "main password: the present password of app");
+            assertThat(destroys(api, after, false)).isEqualTo(planned);
+        }
+    }
+}
