@@ -351,10 +351,9 @@ public final class ClusterActor
         }
         var decision = ClusterDecider.decide(state, execute.command(), seen, now, surroundings.ids());
         if (execute.command().dryRun()) {
-            return Effect()
-                    .reply(
-                            execute.replyTo(),
-                            CommitWarning.added(state, CommandAnswer.preview(lastSequenceNumber(context), decision)));
+            var preview = CommitWarning.added(state, CommandAnswer.preview(lastSequenceNumber(context), decision));
+            var before = DecisionContext.preview(state, seen, now);
+            return Effect().reply(execute.replyTo(), CommandDestructions.added(before, execute.command(), preview));
         }
         return switch (decision) {
             case Decision.Accepted accepted -> onAccepted(state, execute, accepted);
@@ -394,7 +393,9 @@ public final class ClusterActor
                 .persist(attributions.attach(accepted.events(), execute.by()))
                 .thenRun((ClusterState next) -> {
                     onPersisted(accepted.events());
-                    acknowledge(execute, CommitWarning.on(state, answer(accepted.operation(), accepted.events())));
+                    var warned = CommitWarning.on(state, answer(accepted.operation(), accepted.events()));
+                    var before = DecisionContext.preview(state, seen, clock.instant());
+                    acknowledge(execute, CommandDestructions.on(before, execute.command(), warned));
                 })
                 .thenNoReply();
     }
