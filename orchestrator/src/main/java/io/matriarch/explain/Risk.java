@@ -12,6 +12,7 @@ import io.matriarch.protocol.internal.schema.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What would happen if the primary's host were lost now.
@@ -88,7 +89,7 @@ public record Risk(
     /**
      * A condition that would prevent or impair a failover or a restore.
      *
-     * @param severity {@code critical} if it prevents an automatic failover or the writes after it, else {@code warning}
+     * @param severity {@code critical} if commits wait, or if it prevents an automatic failover or the writes after it, else {@code warning}
      */
     @Schema("Finding")
     public record Finding(
@@ -122,6 +123,23 @@ public record Risk(
                 Optional.empty(),
                 List.of(Finding.warning("not-observed", why)),
                 List.of());
+    }
+
+    /** Of a cluster about which nothing else can be said now. */
+    Risk despite(Finding known) {
+        return new Risk(
+                cluster,
+                known.severity(),
+                primary,
+                successor,
+                ties,
+                outageSeconds,
+                lossBytes,
+                lossAtMostBytes,
+                rtoSeconds,
+                rpoBytes,
+                Stream.concat(Stream.of(known), findings.stream()).toList(),
+                candidates);
     }
 
     /** The same without the verdicts. */

@@ -51,7 +51,11 @@ public final class RiskAssessment {
                     state.lifecycle() == Lifecycle.MANAGED ? "it has no primary yet" : "it is being removed");
         }
         if (state.change().isPresent()) {
-            return Risk.unknown(state.name(), "a leader change is in progress");
+            var unknown = Risk.unknown(state.name(), "a leader change is in progress");
+            return view.live()
+                    .flatMap(live -> CommitRisk.of(state, live))
+                    .map(unknown::despite)
+                    .orElse(unknown);
         }
         return view.live()
                 .filter(live -> state.suspicion().isPresent()
@@ -67,6 +71,7 @@ public final class RiskAssessment {
     private Risk assess() {
         var ruling = forecast.afterHostLoss();
         var primary = state.leader().orElseThrow().instance();
+        CommitRisk.of(state, live).ifPresent(findings::add);
         findObstacles(ruling, primary);
         live.conditions().orElse(List.of()).forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
         var successor = ruling.target().filter(_ -> !state.isOutdated());

@@ -27,7 +27,8 @@ final class RiskMetrics {
             "condition",
             "disk",
             "site-link",
-            "site-role");
+            "site-role",
+            "commits");
 
     private final MultiGauge possible;
     private final MultiGauge outages;
@@ -89,6 +90,7 @@ final class RiskMetrics {
         return switch (finding.code()) {
             case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
             case "no-standby-in-other-zone" -> "zones";
+            case "commits-wait" -> "commits";
             case "slots-not-ready" -> "slots";
             case "condition" -> "condition";
             case "backup-old", "no-backup", "archive-failing", "archive-behind", "backup-damaged" -> "backup";

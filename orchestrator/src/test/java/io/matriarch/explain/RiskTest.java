@@ -15,6 +15,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceRemoved;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -110,6 +111,31 @@ class RiskTest {
         assertThat(codes(noQuorum)).containsExactly("no-quorum");
         assertThat(noQuorum.level()).isEqualTo("critical");
         assertThat(noQuorum.successor()).isEmpty();
+    }
+
+    @Test
+    void isCriticalWhileThePrimaryReportsThatCommitsWaitOrHang() {
+        for (var scene :
+                List.of(aQuorumCluster().waitingAt(1, "0/3000000"), aCluster().hangingAt(1, "0/3000000"))) {
+            assertThat(risk(scene).level()).isEqualTo("critical");
+            assertThat(codes(risk(scene))).startsWith("commits-wait");
+        }
+    }
+
+    @Test
+    void isCriticalOnceTheLastSynchronousStandbyIsRemoved() {
+        var scene = aQuorumCluster();
+        for (var seq : List.of(2, 3)) {
+            scene.happened(new InstanceRemoved(Scene.instance(seq), false, scene.now()));
+        }
+        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
+        var unconnected = new LiveInputs(live.at(), live.observed(), List.of(), Optional.empty());
+
+        var risk = RiskAssessment.of(new ClusterView(
+                scene.state(), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(unconnected)));
+
+        assertThat(risk.level()).isEqualTo("critical");
+        assertThat(codes(risk)).containsExactly("commits-wait", "no-standby");
     }
 
     @Test
