@@ -285,6 +285,7 @@ final class Reporting {
         var shortage = Shortages.of(turn.server.seen());
         return Singing.ailment(turn)
                 .or(() -> shortage.filter(Shortages::stopsWrites))
+                .or(() -> RpoGuard.ailment(turn).filter(Ailment.COMMITS_HELD::equals))
                 .or(() -> turn.isWithoutLease() ? Optional.of(Ailment.WITHOUT_ETCD) : Optional.empty())
                 .or(() -> couldNotLead(turn) ? Optional.of(Ailment.OUT_OF_REACH_OF_ETCD) : Optional.empty())
                 .or(() -> shortage)
