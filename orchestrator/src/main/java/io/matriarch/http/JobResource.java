@@ -103,7 +103,7 @@ record JobResource(RestorePlanning planning) {
         var command = new ClusterCommand.StartJob(new SideJob.Branch(asked, ttl, body.port()), host, dryRun);
         return planning.context(call.cluster()).thenCompose(context -> {
             var state = context.state();
-            var hosts = JobDecider.hosts(context).stream()
+            var hosts = JobDecider.hostsOfBranch(context).stream()
                     .filter(id -> host.map(id::equals).orElse(true))
                     .toList();
             if (asked.isEmpty()

@@ -1,18 +1,17 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.json.ProtocolJson;
-import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,44 +48,104 @@ record BranchJob(JobRun run) {
         }
         run.begin("opening");
         var server = new CopyServer(run, NICENESS);
-        server.startPrivate();
-        try (var sql = server.connect("template1", AgentSession.CATALOG_ONLY + " -c log_min_error_statement=panic")) {
-            // With its slot's name, DROP SUBSCRIPTION here would drop the slot that the cluster reads.
-            sql.values(ANSWER, "UPDATE pg_subscription SET subenabled = false, subslotname = NULL");
-            copyLogins(sql);
+        try (var access = new BranchAccess(run)) {
+            restrict(server, access);
+            var port = freePort(branch);
+            publish(server, port);
+            var open = new Open(
+                    run.opened(port),
+                    run.host().clock().instant().plus(branch.ttl()).plus(GRACE).toEpochMilli());
+            run.host().files().write(run.directory().branchFile(), ProtocolJson.write(open));
+            keep(server, access, open);
         }
-        server.stop();
-        var port = freePort(branch);
-        server.configure(access(port));
-        server.start();
-        var open = new Open(
-                run.opened(port),
-                run.host().clock().instant().plus(branch.ttl()).plus(GRACE).toEpochMilli());
-        run.host().files().write(run.directory().branchFile(), ProtocolJson.write(open));
-        keep(server, open);
     }
 
     void resume() throws IOException {
-        keep(
-                new CopyServer(run, NICENESS),
-                ProtocolJson.read(Files.readString(run.directory().branchFile()), Open.class));
+        try (var access = new BranchAccess(run)) {
+            keep(
+                    new CopyServer(run, NICENESS),
+                    access,
+                    ProtocolJson.read(Files.readString(run.directory().branchFile()), Open.class));
+        }
     }
 
-    private void keep(CopyServer server, Open open) throws IOException {
-        var waiting = run.host().waiting();
-        run.report("open", open.result());
-        while (!Thread.currentThread().isInterrupted() && run.host().clock().millis() < open.expiresAtMillis()) {
-            BackupRecovery.requireReserve(
-                    run.directory().root(), run.directory().reserveBytes());
-            var pause = POLL;
-            try {
-                server.start();
-            } catch (IOException e) {
-                LOG.warn("branch {}: {}", run.directory().id(), e.getMessage());
-                pause = AFTER_FAILED_START;
-            }
-            waiting.sleep(pause);
+    /** Applies production's revocations while nobody else can connect. */
+    private void restrict(CopyServer server, BranchAccess access) throws IOException {
+        server.startPrivate();
+        try (var sql = server.connect(BranchAccess.MAINTENANCE, sessionOptions())) {
+            // With its slot's name, DROP SUBSCRIPTION here would drop the slot that the cluster reads.
+            sql.values(ANSWER, "UPDATE pg_subscription SET subenabled = false, subslotname = NULL");
+            access.distrust();
+            access.enforce(sql, database -> server.connect(database, sessionOptions()));
         }
+        server.stop();
+    }
+
+    private void publish(CopyServer server, int port) throws IOException {
+        server.configure(access(port));
+        server.start();
+    }
+
+    /** Verifiers stay out of the log and of {@code pg_stat_statements}. */
+    private String sessionOptions() {
+        return AgentSession.CATALOG_ONLY
+                + AgentSession.ofVersionIn(run.directory().data())
+                + " -c log_min_error_statement=panic -c pg_stat_statements.track=none";
+    }
+
+    /** A branch that cannot be made to follow production is stopped, and opened again only after it has been. */
+    private void keep(CopyServer server, BranchAccess access, Open open) throws IOException {
+        int port = open.result().port().orElseThrow();
+        run.report("open", open.result());
+        var rules = "";
+        var mustStop = false;
+        try (var control = server.connect(port, Convergence.MAINTENANCE.value(), sessionOptions())) {
+            while (!Thread.currentThread().isInterrupted() && run.host().clock().millis() < open.expiresAtMillis()) {
+                BackupRecovery.requireReserve(
+                        run.directory().root(), run.directory().reserveBytes());
+                var pause = POLL;
+                var reopens = mustStop || !server.isRunning();
+                try {
+                    if (reopens) {
+                        control.hangUp();
+                        server.stop();
+                        restrict(server, access);
+                        publish(server, port);
+                    }
+                    access.enforce(control, database -> server.connect(port, database, sessionOptions()));
+                    rules = reloaded(control, rules);
+                    mustStop = false;
+                } catch (IOException e) {
+                    if (Thread.currentThread().isInterrupted()) {
+                        return;
+                    }
+                    LOG.warn("branch {}: {}", run.directory().id(), e.getMessage());
+                    if (reopens) {
+                        server.stop();
+                    }
+                    mustStop = true;
+                    pause = reopens ? AFTER_FAILED_START : Duration.ZERO;
+                }
+                run.host().waiting().sleep(pause);
+            }
+        }
+    }
+
+    /** Has the branch read the member's access rules again if they differ from {@code loaded}, and returns them. */
+    private String reloaded(Sql branch, String loaded) throws IOException {
+        var live = run.host().home().data();
+        var rules = new StringBuilder();
+        for (var name : List.of("pg_hba.conf", "pg_ident.conf")) {
+            try {
+                rules.append(Files.readString(live.resolve(name), StandardCharsets.ISO_8859_1));
+            } catch (NoSuchFileException beingReplaced) {
+                return loaded;
+            }
+        }
+        if (!loaded.contentEquals(rules)) {
+            branch.values(ANSWER, "SELECT pg_reload_conf()");
+        }
+        return rules.toString();
     }
 
     private int freePort(SideJob.Branch branch) throws IOException {
@@ -103,34 +162,6 @@ record BranchJob(JobRun run) {
                 .findFirst()
                 .orElseThrow(() -> new IOException(
                         "port %d is in use on %s; choose another with --port".formatted(first, address)));
-    }
-
-    /** A password that was changed since, or a role that was dropped or locked, must not work again. If the member's server is down or delayed, only the inventory's users log in. */
-    private void copyLogins(Sql copy) throws IOException {
-        try (var live = run.host().connect(run.settings())) {
-            var isCurrent = run.settings().delay().isEmpty()
-                    && !run.settings().isNostream()
-                    && live.ask(ANSWER, connection -> true).toOptional().isPresent();
-            if (!isCurrent) {
-                LOG.info("the server is down or delayed, so the branch has only the logins of the inventory");
-            }
-            var declared = new TreeMap<String, Secret>();
-            run.settings().rolePasswords().forEach((role, password) -> declared.put(role.value(), password));
-            for (var role : copy.values(
-                    ANSWER, "SELECT rolname FROM pg_authid WHERE rolcanlogin AND rolname <> current_user")) {
-                var login = isCurrent
-                        ? live
-                                .values(
-                                        ANSWER,
-                                        "SELECT format('PASSWORD %L VALID UNTIL %L', rolpassword, coalesce(rolvaliduntil, 'infinity')) FROM pg_authid WHERE rolcanlogin AND rolname = "
-                                                + Quoting.literal(role))
-                                .stream()
-                                .findFirst()
-                        : Optional.ofNullable(declared.get(role))
-                                .map(password -> "PASSWORD " + Quoting.literal(password.value()));
-                copy.values(ANSWER, "ALTER ROLE %s %s".formatted(Quoting.identifier(role), login.orElse("NOLOGIN")));
-            }
-        }
     }
 
     /** The access rules and the certificate of this host's member. */

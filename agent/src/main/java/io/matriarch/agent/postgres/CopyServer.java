@@ -8,12 +8,15 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** PostgreSQL on the restored copy of a job. It archives nothing, runs no subscription or background worker, and shares no file with the member's server. */
 final class CopyServer {
 
     private static final Duration START = Duration.ofMinutes(30);
+
+    private static final String NO_TRIGGERS = " -c session_replication_role=replica";
 
     private static final List<String> ISOLATED = List.of(
             "archive_mode=off",
@@ -120,9 +123,13 @@ final class CopyServer {
         ServerFiles.sync(file);
     }
 
+    boolean isRunning() {
+        return postmaster.running().isPresent() || postmaster.adopt();
+    }
+
     /** Does nothing if it runs. */
     void start() throws IOException {
-        if (postmaster.running().isPresent() || postmaster.adopt()) {
+        if (isRunning()) {
             return;
         }
         postmaster.kill();
@@ -149,7 +156,11 @@ final class CopyServer {
         }
     }
 
+    /** Does nothing unless it runs. */
     void stop() throws IOException {
+        if (!isRunning()) {
+            return;
+        }
         postmaster.signal(Signal.INT);
         if (!postmaster.awaitExit(run.host().waiting().deadline(START))) {
             throw new IOException("the copy does not shut down");
@@ -159,8 +170,32 @@ final class CopyServer {
     /** While it is private. No event trigger fires. */
     Sql connect(String database, String options) {
         return new Sql(
-                () -> Sql.Target.copy(
-                        run.settings(), directory.socket(), database, " -c session_replication_role=replica" + options),
+                () -> Sql.Target.copy(run.settings(), directory.socket(), database, NO_TRIGGERS + options),
+                run.host().waiting().ticker());
+    }
+
+    /** Once it is open on {@code port}, under the access rules of the member. No event trigger fires. */
+    Sql connect(int port, String database, String options) {
+        return new Sql(
+                () -> {
+                    var settings = run.latestSettings();
+                    var socket = ServerFiles.socket(run.host().home().sockets(), port);
+                    var local = Sql.Target.copy(settings, socket, database, NO_TRIGGERS + options);
+                    return new Sql.Target(
+                            local.address(),
+                            port,
+                            database,
+                            local.user(),
+                            local.password(),
+                            Optional.of(settings.address()),
+                            local.options(),
+                            local.tls(),
+                            false,
+                            local.socket(),
+                            database.equals(Convergence.MAINTENANCE.value())
+                                    ? List.of(BranchAccess.MAINTENANCE)
+                                    : local.fallbacks());
+                },
                 run.host().waiting().ticker());
     }
 }

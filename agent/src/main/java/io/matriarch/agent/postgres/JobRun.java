@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /** One job while it runs: what it reports, and what it has found so far. */
 final class JobRun {
@@ -19,6 +20,7 @@ final class JobRun {
 
     private final JobDirectory directory;
     private final ServerSettings settings;
+    private final Supplier<ServerSettings> latestSettings;
     private final Runnable changed;
     private final long startedNanos;
     private final CompletableFuture<Preparation> preparation = new CompletableFuture<>();
@@ -26,9 +28,10 @@ final class JobRun {
     private volatile Optional<JobResult.Restored> restored = Optional.empty();
     private volatile JobStatus status;
 
-    JobRun(JobDirectory directory, ServerSettings settings, Runnable changed) {
+    JobRun(JobDirectory directory, Supplier<ServerSettings> settings, Runnable changed) {
         this.directory = directory;
-        this.settings = settings;
+        this.settings = settings.get();
+        latestSettings = settings;
         this.changed = changed;
         startedNanos = directory.host().waiting().ticker().nanos();
         status = new JobStatus(directory.id(), "starting", Optional.empty(), Optional.empty());
@@ -44,6 +47,11 @@ final class JobRun {
 
     ServerSettings settings() {
         return settings;
+    }
+
+    /** {@link #settings} are those with which the job began. */
+    ServerSettings latestSettings() {
+        return latestSettings.get();
     }
 
     JobStatus status() {

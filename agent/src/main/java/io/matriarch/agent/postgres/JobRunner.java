@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ final class JobRunner {
     }
 
     /** An open branch goes on. Any other job of an earlier agent has failed. */
-    synchronized void resume(ServerSettings settings) {
+    synchronized void resume(Supplier<ServerSettings> settings) {
         try {
             for (var directory : JobDirectory.found(host)) {
                 start(directory.id(), settings, run -> {
@@ -55,7 +56,7 @@ final class JobRunner {
         }
     }
 
-    synchronized void follow(JobOrders orders, ServerSettings settings) {
+    synchronized void follow(JobOrders orders, Supplier<ServerSettings> settings) {
         var wanted = orders.run().stream().map(SideJob::id).toList();
         started.forEach((id, job) -> {
             if (!wanted.contains(id)) {
@@ -98,7 +99,7 @@ final class JobRunner {
         }
     }
 
-    private void start(OperationId id, ServerSettings settings, Work work) {
+    private void start(OperationId id, Supplier<ServerSettings> settings, Work work) {
         var run = new JobRun(new JobDirectory(host, id), settings, changed);
         var ended = new CompletableFuture<List<String>>();
         var worker = Thread.ofVirtual().name("job").start(() -> {

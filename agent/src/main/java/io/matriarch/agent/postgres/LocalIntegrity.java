@@ -52,7 +52,7 @@ final class LocalIntegrity implements IntegrityWork {
     @Override
     public void start(
             Supplier<ServerSettings> settings, BooleanSupplier serverAnswers, Consumer<IntegrityReport> listener) {
-        jobs.resume(settings.get());
+        jobs.resume(settings);
         var first = report(settings.get());
         listener.accept(first);
         Thread.ofVirtual().name("integrity").start(() -> {
@@ -64,7 +64,7 @@ final class LocalIntegrity implements IntegrityWork {
                     if (changed.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                         changed.drainPermits();
                     }
-                    orders.getAndSet(Optional.empty()).ifPresent(next -> follow(next, settings.get()));
+                    orders.getAndSet(Optional.empty()).ifPresent(next -> follow(next, settings));
                     if (due.hasPassed() && serverAnswers.getAsBoolean()) {
                         due = host.waiting().deadline(INTERVAL);
                         readCounters(sql);
@@ -89,10 +89,10 @@ final class LocalIntegrity implements IntegrityWork {
                 preparations.done());
     }
 
-    private void follow(JobOrders next, ServerSettings settings) {
+    private void follow(JobOrders next, Supplier<ServerSettings> settings) {
         expiry.hold(next.holdsExpiry());
         next.damagedBackups().forEach(host.damage()::note);
-        preparations.follow(next.prepare(), settings);
+        preparations.follow(next.prepare(), settings.get());
         jobs.follow(next, settings);
     }
 

@@ -267,7 +267,7 @@ final class RoleConvergence {
         return steps;
     }
 
-    private static String verifier(Secret secret) {
+    static String verifier(Secret secret) {
         return secret.isHash() ? secret.value() : ScramVerifier.of(secret.value());
     }
 

@@ -39,7 +39,8 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                 .leader()
                 .map(leader -> backupsOn(leader.instance()))
                 .orElse(List.of());
-        return hosts(context).stream()
+        var hosts = command.work() instanceof SideJob.Branch ? hostsOfBranch(context) : hosts(context);
+        return hosts.stream()
                 .filter(id -> context.state().isLedBy(id) || !Collections.disjoint(backupsOn(id), ofPrimary))
                 .min(Comparator.comparing(id -> lackOfSpace(id).isPresent()))
                 .stream()
@@ -58,6 +59,21 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                         .thenComparing(member -> member.spec().mayLead()))
                 .map(InstanceState::id)
                 .toList();
+    }
+
+    /** As {@link #hosts}, but a member that does not show production's current roles and privileges comes after the primary. */
+    public static List<InstanceId> hostsOfBranch(DecisionContext context) {
+        return hosts(context).stream()
+                .sorted(Comparator.comparing(id -> !runsOn(context, id) || lags(context, id)))
+                .toList();
+    }
+
+    private static boolean lags(DecisionContext context, InstanceId id) {
+        return context.state()
+                .instance(id)
+                .map(InstanceState::spec)
+                .filter(spec -> spec.delay().isPresent() || spec.patroni().nostream())
+                .isPresent();
     }
 
     public Decision decide() {
@@ -169,11 +185,14 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                                 size,
                                 drill.assertions().size());
             case SideJob.Branch branch ->
-                "restore a copy%s to %s, and keep it running for %s"
+                "restore a copy%s to %s, and keep it running for %s%s"
                         .formatted(
                                 size,
                                 branch.restoration().map(Restoration::sentence).orElse("the present"),
-                                Amounts.duration(branch.ttl()));
+                                Amounts.duration(branch.ttl()),
+                                lags(context, targets.getFirst())
+                                        ? "; on this host it has the inventory's passwords, and does not follow revocations inside databases"
+                                        : "");
         };
     }
 
