@@ -154,6 +154,14 @@ final class SiteCommandsTest {
                     .doesNotContain("paused");
         }
         assertFails("site switchover pg-west", "is limited to pg-west");
+        for (var command : List.of(
+                "site promote pg-west --force",
+                "site promote pg-west --token " + TOKEN.text(),
+                "site refuse pg-west --token " + TOKEN.text(),
+                "site demote pg-west",
+                "site rejoin pg-west")) {
+            assertFails(command, "is limited to pg-west");
+        }
         assertThat(clusters.commands()).isEmpty();
     }
 

@@ -66,7 +66,9 @@ final class CommandResource {
                                 "/v1/clusters/{name}/instances/{id}/reinit",
                                 carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
                         .as(Contract.command("Reinitialize a replica from a new base backup of the primary.")),
-                Route.delete("/v1/clusters/{name}", carryOut(CommandResource::removeCluster))
+                Route.delete(
+                                "/v1/clusters/{name}",
+                                new AffectedClusters(gateway).withStandbys(carryOut(CommandResource::removeCluster)))
                         .as(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
                                 .taking(Parameters.DELETE_DATA)),
                 Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance))

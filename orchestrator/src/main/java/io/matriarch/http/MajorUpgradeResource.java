@@ -25,15 +25,19 @@ final class MajorUpgradeResource {
 
     static List<Route> routes(ClusterGateway gateway) {
         var commands = new CommandResource(gateway);
+        var affected = new AffectedClusters(gateway);
         return List.of(
-                Route.post(PATH, call -> upgrade(call, gateway, commands))
+                Route.post(PATH, affected.withStandbys(call -> upgrade(call, gateway, commands)))
                         .as(Contract.command("Upgrade to another major version of PostgreSQL, or only rehearse that.")
                                 .reading(MajorUpgradeRequest.class, "{\"to\":18,\"dryRun\":true}")),
                 Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm())))
                         .as(Contract.command(
                                         "Confirm a major upgrade: upgrade the fallback and delete the old data directories.")
                                 .reading(DryRunRequest.class, "{}")),
-                Route.post(PATH + "/rollback", commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback())))
+                Route.post(
+                                PATH + "/rollback",
+                                affected.withStandbys(
+                                        commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback()))))
                         .as(Contract.command(
                                         "Roll a major upgrade back to its fallback. All writes since the upgrade are lost.")
                                 .reading(DryRunRequest.class, "{}")));

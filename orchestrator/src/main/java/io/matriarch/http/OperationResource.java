@@ -41,7 +41,9 @@ final class OperationResource {
                                 call -> view(call.allowing()).thenCompose(view -> answer(List.of(view))))
                         .as(Contract.of("List the running operations of a cluster, with the commands that end them.")
                                 .returning(OperationsBody.class, "The running operations.")),
-                Route.post("/v1/clusters/{name}/abort", this::abort)
+                Route.post(
+                                "/v1/clusters/{name}/abort",
+                                new AffectedClusters(gateway).withOtherSiteDuringSwitch(this::abort))
                         .requiring(ApiRole.OPERATOR)
                         .as(Contract.command(
                                         "End a running operation. It takes the role that may start that operation.")

@@ -15,9 +15,11 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.HostLine;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.spec.Origin;
 import io.matriarch.runtime.internal.HostAliases;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -174,7 +176,23 @@ final class Placements {
         }
         Predicate<Claim> redeclared = claim -> claim.use() != Use.ADDRESS
                 && claim.instance().map(instances::contains).orElse(names.contains(claim.cluster()));
-        return place(new Request(caller, claims, redeclared, dryRun), command);
+        return place(new Request(caller, claims, redeclared, dryRun), (existing, conflicts) -> {
+            clusters.forEach(declared -> requireOrigin(caller, declared.spec(), existing));
+            return command.run(existing, conflicts);
+        });
+    }
+
+    /** A new cluster with {@code pg_pitr} gets all data of that one. */
+    private static void requireOrigin(Caller caller, ClusterSpec spec, List<ClusterView> existing) {
+        var hasData = existing.stream()
+                .map(ClusterView::state)
+                .anyMatch(state ->
+                        state.name().equals(spec.name()) && state.system().isPresent());
+        var origin = spec.settings().inside().origin().map(Origin::cluster);
+        if (!hasData && origin.isPresent() && !caller.mayAccess(origin.get())) {
+            throw Permissions.outOfScope(
+                    caller, "%s is restored from the backups of %s".formatted(spec.name(), origin.get()));
+        }
     }
 
     /** For one more instance. Fails with a {@link Rejection} outside the caller's scope, or if the host is taken. */

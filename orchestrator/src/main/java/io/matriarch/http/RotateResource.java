@@ -3,6 +3,7 @@ package io.matriarch.http;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -34,7 +35,8 @@ final class RotateResource {
                 Route.post("/v1/clusters/{name}/rotate", call -> {
                             var cluster = call.cluster();
                             return gateway.all()
-                                    .thenCompose(views -> journal.async(() -> objections(cluster, views)))
+                                    .thenCompose(
+                                            views -> journal.async(() -> objections(cluster, views, call.caller())))
                                     .thenCompose(objections -> {
                                         if (!objections.isEmpty()) {
                                             var refusal = new Refusal.Contradiction(objections);
@@ -48,16 +50,16 @@ final class RotateResource {
                                         "Replace the generated passwords of the superuser, the replication role and the monitoring role.")));
     }
 
-    private List<String> objections(ClusterName name, List<ClusterView> views) {
+    private List<String> objections(ClusterName name, List<ClusterView> views, Caller caller) {
         var states = views.stream().map(ClusterView::state).toList();
         return states.stream()
                 .filter(state -> state.name().equals(name) && !state.isStandby())
                 .findFirst()
-                .map(cluster -> objections(cluster, states))
+                .map(cluster -> objections(cluster, states, caller))
                 .orElse(List.of());
     }
 
-    private List<String> objections(ClusterState cluster, List<ClusterState> all) {
+    private List<String> objections(ClusterState cluster, List<ClusterState> all, Caller caller) {
         var objections = new ArrayList<String>();
         var keys = SystemPasswords.declaredIn(revisions.view(cluster.name(), cluster.settings())::get).stream()
                 .map(name -> name.equals(SystemPasswords.SUPERUSER) ? "pg_dbsu_password" : "pg_replication_password")
@@ -72,8 +74,12 @@ final class RotateResource {
                         .anyMatch(upstream -> cluster.instances().values().stream()
                                 .anyMatch(instance -> instance.spec().address().equals(upstream.address()))))
                 .forEach(standby -> objections.add(
-                        "the standby cluster %s streams from %s with its passwords, and could not reconnect; promote or remove it first"
-                                .formatted(standby.name(), cluster.name())));
+                        "%s streams from %s with its passwords, and could not reconnect; promote or remove it first"
+                                .formatted(
+                                        caller.mayAccess(standby.name())
+                                                ? "the standby cluster " + standby.name()
+                                                : "a standby cluster",
+                                        cluster.name())));
         SitePair.of(cluster.settings())
                 .filter(_ -> objections.isEmpty())
                 .ifPresent(pair -> objections.add(

@@ -33,6 +33,7 @@ final class SiteResource {
 
     List<Route> routes() {
         var commands = new CommandResource(gateway);
+        var affected = new AffectedClusters(gateway);
         return List.of(
                 Route.get("/v1/sites", this::ofAll)
                         .checkingScope()
@@ -47,22 +48,22 @@ final class SiteResource {
                                 .noting(
                                         "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
                                 .reading(SiteRequests.Planned.class, "{}")),
-                Route.post(SITE + "/demote", commands.carryOut(SiteResource::demote))
+                Route.post(SITE + "/demote", affected.withOtherSite(commands.carryOut(SiteResource::demote)))
                         .as(Contract.command("Stop writes at this site and issue a token.")
                                 .noting("The status of the site has the token once it is issued.")
                                 .reading(SiteRequests.Planned.class, "{}")),
-                Route.post(SITE + "/promote", commands.carryOut(SiteResource::promote))
+                Route.post(SITE + "/promote", affected.withOtherSite(commands.carryOut(SiteResource::promote)))
                         .as(Contract.command("Make this standby cluster writable.")
                                 .noting(
                                         "Without `token` and `force` it takes the token that the other site's servers show.")
                                 .reading(SiteRequests.Promote.class, "{\"force\":true,\"dryRun\":true}")),
-                Route.post(SITE + "/refuse", commands.carryOut(SiteResource::refuse))
+                Route.post(SITE + "/refuse", affected.withOtherSite(commands.carryOut(SiteResource::refuse)))
                         .as(
                                 Contract.command("Refuse a token for good, so that its issuer becomes writable again.")
                                         .reading(
                                                 SiteRequests.Refuse.class,
                                                 "{\"token\":\"site1:4f1c9a:1:pg-test:7268616322854375442:1:0/3000100:1:9f667fa9\"}")),
-                Route.post(SITE + "/rejoin", commands.carryOut(SiteResource::rejoin))
+                Route.post(SITE + "/rejoin", affected.withOtherSite(commands.carryOut(SiteResource::rejoin)))
                         .as(Contract.command(
                                         "Make a fenced cluster the standby; WAL that the other site lacks goes to quarantine.")
                                 .reading(DryRunRequest.class, "{}")));
