@@ -107,12 +107,7 @@ final class Convergence {
     }
 
     static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary) throws SQLException {
-        return SlotConvergence.plan(
-                settings.instance(),
-                settings.members(),
-                SlotConvergence.read(connection),
-                primary,
-                PromotionSlot.isHeld(connection));
+        return SlotConvergence.plan(connection, settings, primary);
     }
 
     /** What members of a primary need to stream and to rewind: slots and the replication role. */

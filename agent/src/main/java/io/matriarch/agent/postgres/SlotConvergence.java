@@ -7,9 +7,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Which physical replication slots a server has: one for every other member that streams. Those of a primary keep WAL from the first; those of a
@@ -42,18 +42,34 @@ final class SlotConvergence {
         return slots;
     }
 
-    /**
-     * The steps from what is to what shall be. Slots of names that are not ours are left alone.
-     *
-     * @param primary whether the server accepts writes
-     */
-    static List<SqlStep> plan(InstanceId self, List<Member> members, List<Slot> present, boolean primary) {
-        return plan(self, members, present, primary, false);
+    /** The steps for that server. */
+    static List<SqlStep> plan(Connection connection, ServerSettings settings, boolean primary) throws SQLException {
+        var recorded = MemberSlots.read(connection);
+        var steps = new ArrayList<>(plan(
+                settings.instance(),
+                settings.members(),
+                recorded.names(),
+                read(connection),
+                primary,
+                PromotionSlot.isHeld(connection)));
+        steps.addAll(recorded.update(settings.members()));
+        return steps;
     }
 
-    /** @param promoted whether the {@link PromotionSlot} is there */
+    /**
+     * The steps from what is to what shall be. Only the slots of members, and those in {@code recorded}, are ever dropped.
+     *
+     * @param recorded the slots of {@link MemberSlots earlier members}
+     * @param promoted whether the {@link PromotionSlot} is there
+     * @param primary whether the server accepts writes
+     */
     static List<SqlStep> plan(
-            InstanceId self, List<Member> members, List<Slot> present, boolean primary, boolean promoted) {
+            InstanceId self,
+            List<Member> members,
+            Set<String> recorded,
+            List<Slot> present,
+            boolean primary,
+            boolean promoted) {
         // Whether it is to keep WAL, by name.
         var wanted = new LinkedHashMap<String, Boolean>();
         members.stream()
@@ -63,11 +79,11 @@ final class SlotConvergence {
                         member.instance().slotName(),
                         WalKeeping.isFor(member, self, members, primary, other -> isActive(other, present))));
         var steps = new ArrayList<SqlStep>();
-        var ours = Pattern.compile(
-                Pattern.quote(self.cluster().value().toLowerCase(Locale.ROOT).replace('-', '_')) + "_\\d+");
+        var ours = new TreeSet<>(recorded);
+        members.forEach(member -> ours.add(member.instance().slotName()));
         for (var slot : present) {
             var reserves = wanted.get(slot.name());
-            var departed = reserves == null && ours.matcher(slot.name()).matches();
+            var departed = reserves == null && ours.contains(slot.name());
             var useless = reserves != null && !isOfUse(slot, reserves);
             if ((departed || useless) && !slot.active()) {
                 steps.add(drop(slot.name()));

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,9 +34,13 @@ class ConvergenceTest {
     private static final InstanceId SELF = InstanceId.parse("pg-test-1");
     private static final RoleName APP = new RoleName("app");
 
+    private static List<SqlStep> slotSteps(InstanceId self, List<Member> members, List<Slot> present, boolean primary) {
+        return SlotConvergence.plan(self, members, Set.of("pg_test_7", "pg_test_8"), present, primary, false);
+    }
+
     @Test
     void everyOtherMemberGetsASlot() {
-        assertThat(statements(SlotConvergence.plan(SELF, members(3), List.of(slot("pg_test_2", true, false)), true)))
+        assertThat(statements(slotSteps(SELF, members(3), List.of(slot("pg_test_2", true, false)), true)))
                 .containsExactly(creates("pg_test_3", true));
     }
 
@@ -45,29 +50,29 @@ class ConvergenceTest {
                 slot("pg_test_2", true, false),
                 slot("pg_test_7", false, false),
                 slot("pg_test_8", true, false),
+                slot("pg_test_2024", false, false),
                 slot("someone_else", false, false),
                 slot("pg_test_x_9", false, false));
-        assertThat(statements(SlotConvergence.plan(SELF, members(2), present, true)))
-                .containsExactly(drops("pg_test_7"));
+        assertThat(statements(slotSteps(SELF, members(2), present, true))).containsExactly(drops("pg_test_7"));
     }
 
     @Test
     void aLostSlotIsMadeAnew() {
-        assertThat(statements(SlotConvergence.plan(SELF, members(2), List.of(slot("pg_test_2", false, true)), true)))
+        assertThat(statements(slotSteps(SELF, members(2), List.of(slot("pg_test_2", false, true)), true)))
                 .containsExactly(drops("pg_test_2"), creates("pg_test_2", true));
     }
 
     @Test
     void slotsOfAStandbyKeepNothingUntilSomebodyStreamsByThem() {
         var present = List.of(slot("pg_test_2", true, false), slot("pg_test_3", false, false));
-        assertThat(statements(SlotConvergence.plan(SELF, members(4), present, false)))
+        assertThat(statements(slotSteps(SELF, members(4), present, false)))
                 .containsExactly(drops("pg_test_3"), creates("pg_test_3", false), creates("pg_test_4", false));
     }
 
     @Test
     void aNewPrimaryKeepsWalForThoseWhoDoNotStreamYet() {
         var present = List.of(new Slot("pg_test_2", false, false, false));
-        assertThat(statements(SlotConvergence.plan(SELF, members(2), present, true)))
+        assertThat(statements(slotSteps(SELF, members(2), present, true)))
                 .containsExactly(drops("pg_test_2"), creates("pg_test_2", true));
     }
 
@@ -78,11 +83,11 @@ class ConvergenceTest {
         var kept = slot("pg_test_3", false, false);
         var free = new Slot("pg_test_3", false, false, false);
 
-        assertThat(statements(SlotConvergence.plan(SELF, cascade(), List.of(there, kept), true)))
+        assertThat(statements(slotSteps(SELF, cascade(), List.of(there, kept), true)))
                 .containsExactly(drops("pg_test_3"), creates("pg_test_3", false));
-        assertThat(statements(SlotConvergence.plan(SELF, cascade(), List.of(away, free), true)))
+        assertThat(statements(slotSteps(SELF, cascade(), List.of(away, free), true)))
                 .containsExactly(drops("pg_test_3"), creates("pg_test_3", true));
-        assertThat(statements(SlotConvergence.plan(InstanceId.parse("pg-test-2"), cascade(), List.of(), false)))
+        assertThat(statements(slotSteps(InstanceId.parse("pg-test-2"), cascade(), List.of(), false)))
                 .containsExactly(creates("pg_test_1", false), creates("pg_test_3", true));
     }
 
