@@ -38,7 +38,14 @@ final class UpgradeSystemIT {
     private final Time time = Time.real();
 
     @ParameterizedTest(name = "from {0}, pg_rpo {1}")
-    @CsvSource({"a4210895, 0", "a4210895, 1048576", "1f848dfb, 0", "1f848dfb, 1048576"})
+    @CsvSource({
+        "a4210895, 0",
+        "a4210895, 1048576",
+        "1f848dfb, 0",
+        "1f848dfb, 1048576",
+        "973606ed, 0",
+        "973606ed, 1048576"
+    })
     void replacesAgentsOneAtATimeWithNoRestartAndNoFailedWrite(String release, long rpoBytes) throws Exception {
         try (var lab = Lab.build(releasedJar(release), NET, settings(rpoBytes), 3, time, _ -> {})) {
             try {

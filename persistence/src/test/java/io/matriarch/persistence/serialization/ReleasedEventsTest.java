@@ -12,8 +12,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Events written by the releases of format 1 (commit a4210895) and 2 (1f848dfb), with their fields, variants and enum constants. The codec skips
- * unknown JSON keys, so only writing an event again shows that a renamed field would be lost. The files are never edited.
+ * Events written by the releases of format 1 (commit a4210895), 2 (1f848dfb) and 3 (973606ed), with their fields, variants and enum constants.
+ * The codec skips unknown JSON keys, so only writing an event again shows that a renamed field would be lost. The files are never edited.
  */
 class ReleasedEventsTest {
 
@@ -30,6 +30,13 @@ class ReleasedEventsTest {
     Stream<DynamicTest> anEventOrSnapshotOfFormat2LosesNothing() throws IOException {
         var lines = Files.readAllLines(Path.of("src/test/resources/released/format-2.jsonl"));
         assertThat(String.join("", lines)).contains("cluster-state.v6", "agent-decisions-imported.v1");
+        return roundTrips(lines);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> anEventOrSnapshotOfFormat3LosesNothing() throws IOException {
+        var lines = Files.readAllLines(Path.of("src/test/resources/released/format-3.jsonl"));
+        assertThat(String.join("", lines)).contains("cluster-state.v6", "site-role-changed.v1", "job-ended.v1");
         return roundTrips(lines);
     }
 
