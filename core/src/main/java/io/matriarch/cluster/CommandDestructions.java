@@ -27,13 +27,12 @@ final class CommandDestructions {
 
     /** The rehearsal of a major upgrade is recorded in the journal, and is a dry run all the same. */
     static CommandAnswer.Accepted on(DecisionContext before, ClusterCommand command, CommandAnswer.Accepted answer) {
-        var isRehearsal = command instanceof ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _)
-                && start.dryRun();
+        var isRehearsal =
+                command instanceof ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) && start.dryRun();
         if (!command.dryRun() && !isRehearsal) {
             return answer;
         }
-        var events =
-                answer.events().stream().map(CommandAnswer.Recorded::event).toList();
+        var events = answer.events().stream().map(CommandAnswer.Recorded::event).toList();
         if (command instanceof ClusterCommand.Site(var request, var _)) {
             return answer.destroying(SiteDestructions.of(before, request, events));
         }
@@ -82,8 +81,8 @@ final class CommandDestructions {
         return Stream.concat(
                         Stream.of(new Destruction(Destruction.Kind.WAL, new UpgradeRollback(before, upgrade).loss())),
                         before.members(id -> !plan.fallback().equals(Optional.of(id))).stream()
-                                .map(id -> directory(
-                                        plan.to(), id, "is replaced; it is kept as *.upgrade-rolled-back-*")))
+                                .map(id ->
+                                        directory(plan.to(), id, "is replaced; it is kept as *.upgrade-rolled-back-*")))
                 .toList();
     }
 

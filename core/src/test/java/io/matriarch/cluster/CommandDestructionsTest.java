@@ -42,8 +42,7 @@ final class CommandDestructionsTest {
 
     private Optional<List<Destruction>> destroys(ClusterCommand command) {
         var live = cluster.live();
-        var before =
-                DecisionContext.preview(cluster.state(), RecordedObservations.restore(live.observed()), live.at());
+        var before = DecisionContext.preview(cluster.state(), RecordedObservations.restore(live.observed()), live.at());
         return destroys(before, command, cluster.copy().send(command));
     }
 

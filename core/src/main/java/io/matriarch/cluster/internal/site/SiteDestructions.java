@@ -16,21 +16,19 @@ public final class SiteDestructions {
     /** @param events those with which the request was accepted */
     public static List<Destruction> of(DecisionContext before, SiteRequest request, List<ClusterEvent> events) {
         var view = new SiteView(before);
-        var lost =
-                switch (request) {
-                    case SiteRequest.Check _ -> unreadySlots(view);
-                    case SiteRequest.Demote _ ->
-                        new SiteChecks(view).missingSlots().map(SiteDestructions::slot);
-                    case SiteRequest.Promote _ ->
-                        events.isEmpty()
-                                ? Stream.<Destruction>empty()
-                                : Stream.concat(unreceivedWal(view, events), unreadySlots(view));
-                    case SiteRequest.Rejoin _ ->
-                        Stream.of(new Destruction(
-                                Destruction.Kind.WAL,
-                                "the commits that %s lacks; their WAL goes to quarantine".formatted(view.peer())));
-                    case SiteRequest.Refuse _, SiteRequest.Supersede _ -> Stream.<Destruction>empty();
-                };
+        var lost = switch (request) {
+            case SiteRequest.Check _ -> unreadySlots(view);
+            case SiteRequest.Demote _ -> new SiteChecks(view).missingSlots().map(SiteDestructions::slot);
+            case SiteRequest.Promote _ ->
+                events.isEmpty()
+                        ? Stream.<Destruction>empty()
+                        : Stream.concat(unreceivedWal(view, events), unreadySlots(view));
+            case SiteRequest.Rejoin _ ->
+                Stream.of(new Destruction(
+                        Destruction.Kind.WAL,
+                        "the commits that %s lacks; their WAL goes to quarantine".formatted(view.peer())));
+            case SiteRequest.Refuse _, SiteRequest.Supersede _ -> Stream.<Destruction>empty();
+        };
         return lost.toList();
     }
 

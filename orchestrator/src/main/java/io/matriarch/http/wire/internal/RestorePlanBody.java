@@ -12,6 +12,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.recovery.internal.RestoreEstimate;
@@ -79,6 +80,9 @@ public record RestorePlanBody(
         var state = context.state();
         var all = new ArrayList<Destruction>();
         all.add(new Destruction(Destruction.Kind.WAL, lostCommits(state, asked, plan)));
+        SitePair.of(state.settings())
+                .ifPresent(pair -> all.add(new Destruction(
+                        Destruction.Kind.WAL, "the same commits at the other site, %s".formatted(pair.peer()))));
         for (var id : state.instances().keySet()) {
             all.add(new Destruction(
                     Destruction.Kind.DATA_DIRECTORY,

@@ -43,8 +43,7 @@ public final class ApplyDestructions {
                 List.of(
                         switch (drop.kind()) {
                             case DATABASE ->
-                                new Destruction(
-                                        Kind.DATABASE, "database %s with all its data".formatted(drop.name()));
+                                new Destruction(Kind.DATABASE, "database %s with all its data".formatted(drop.name()));
                             case ROLE -> new Destruction(Kind.ROLE, "role " + drop.name());
                         });
             case PlanStep.Promote(var _, var upstream) ->
