@@ -35,7 +35,8 @@ final class FailoverCommand extends OperationCommand {
 
     @Option(
             names = "--force",
-            description = "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first.")
+            description =
+                    "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first. While apply waits for a member that may have later data, go on without it.")
     private boolean force;
 
     @Mixin

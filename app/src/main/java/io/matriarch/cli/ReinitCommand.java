@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reinit",
-        description = "Reinitialize a replica from a new base backup of the primary.",
+        description =
+                "Reinitialize a replica from a new base backup of the primary. Commits that only it has are discarded, and their WAL goes to quarantine.",
         footer = {"", "Examples:", "  matriarch reinit pg-test pg-test-2"})
 final class ReinitCommand extends OperationCommand {
 

@@ -157,6 +157,8 @@ final class LostJournalSystemIT {
                     () -> lab.api().cluster().rows().stream()
                             .anyMatch(row -> row.instance().equals(stale.toString())
                                     && row.timeline().isPresent()));
+            assertThat(matriarch(lab, "failover", cluster, "--force", "--candidate", stale.toString(), "--dry-run"))
+                    .contains("promote " + stale, "will lack any commit");
             matriarch(lab, "failover", cluster, "--force", "--candidate", stale.toString());
             await(
                     lab,

@@ -8,7 +8,9 @@ import io.matriarch.cluster.LiveInputs;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.ClusterName;
@@ -56,6 +58,9 @@ public record Preview(
         var decision = live.refusal()
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> ClusterDecider.decide(state, command, seen, live.at(), PolicyRun.IDS));
+        if (state.leader().isEmpty() && decision instanceof Decision.Accepted accepted) {
+            return withoutLeader(state.evolve(accepted.events().getLast()), live);
+        }
         var ruling = PolicyRun.of(decision);
         if (ruling.action() == Ruling.Action.DETACH && decision instanceof Decision.Accepted accepted) {
             ruling = new Forecast(state, live).afterDetaching(accepted.events(), live.at());
@@ -88,5 +93,25 @@ public record Preview(
                 DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed())),
                 warnings,
                 Optional.of(DestructionBody.of(state.name(), destroys)));
+    }
+
+    /** The consent to go on without the members for which an {@code apply} waits. They keep their data. */
+    private static Preview withoutLeader(ClusterState next, LiveInputs live) {
+        var ruling = new Ruling(
+                Ruling.Action.PROMOTE,
+                next.leader().map(Leadership::instance).or(() -> next.change().map(LeadershipChange::subject)),
+                Optional.empty(),
+                "an operator goes on without the members that have not reported",
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
+        return new Preview(
+                next.name().value(),
+                Optional.empty(),
+                true,
+                DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed())),
+                List.of("the cluster will lack any commit that only another member has; that member keeps its data"),
+                Optional.of(List.of()));
     }
 }

@@ -263,7 +263,8 @@ public record ApplyPlan(List<PlanStep> steps) {
                 add(
                         path,
                         upstream.get().toString(),
-                        "an existing cluster cannot become a standby cluster; remove it and create it again");
+                        "an existing cluster cannot become a standby cluster; take pg_upstream out. To replace its data by a copy, and lose every row that only it has, run `matriarch remove %s --delete-data` first"
+                                .formatted(state.name()));
             } else if (!upstream.equals(state.upstream())
                     && declared.systemPasswords().size() < OwnPasswords.KEYS.size()
                     && !nodes.contains(upstream.get().address())) {
