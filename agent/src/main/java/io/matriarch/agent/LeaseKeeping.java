@@ -279,7 +279,7 @@ final class LeaseKeeping {
         switch (acquisition) {
             case Acquisition.Taken(var lease, var standbys, var etcdWasEmpty) -> {
                 if (etcdWasEmpty) {
-                    PersistentState.ledUnconfirmed(turn);
+                    PersistentState.tookKeyFromEmptyEtcd(turn);
                 }
                 Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.taken(

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.discard.LastLeader;
 import java.time.Duration;
@@ -31,20 +32,29 @@ final class PersistentState {
                 !history.followsUpstream(),
                 history.followsUpstream() ? before.flatMap(LastLeader::ownTimeline) : Optional.of(history.timeline()),
                 history.givenUp().get(),
-                !turn.isToLead() && before.filter(LastLeader::unconfirmed).isPresent());
+                before.filter(known -> !turn.isToLead() || known.ownTimeline().equals(Optional.of(history.timeline())))
+                        .flatMap(LastLeader::unconfirmedFrom));
         if (!before.equals(Optional.of(last))) {
             remember(turn, _ -> Optional.of(last));
         }
     }
 
-    static void ledUnconfirmed(Turn turn) {
-        remember(turn, last -> last.map(known -> known.withUnconfirmed(known.writable())));
+    /** A primary that runs has not been replaced, or it would have been stopped. */
+    static void tookKeyFromEmptyEtcd(Turn turn) {
+        if (!turn.server.isUp() && turn.server.data().isPresent()) {
+            var end = turn.server.endOfWal().orElse(Lsn.ZERO);
+            remember(turn, last -> last.map(known -> known.writable() ? known.unconfirmed(end) : known));
+        }
     }
 
     /** Its upstream has all that it wrote. */
     static void streams(Turn turn) {
-        if (turn.pledge.stored().lastLeader().filter(LastLeader::unconfirmed).isPresent()) {
-            remember(turn, last -> last.map(known -> known.withUnconfirmed(false)));
+        if (turn.pledge
+                .stored()
+                .lastLeader()
+                .flatMap(LastLeader::unconfirmedFrom)
+                .isPresent()) {
+            remember(turn, last -> last.map(LastLeader::confirmed));
         }
     }
 

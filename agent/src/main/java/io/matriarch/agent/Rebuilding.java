@@ -20,12 +20,17 @@ import java.util.Optional;
  * @param discard of the attempt that is about to begin
  * @param recorded for that attempt or a failed one before it; a retry is not recorded again
  * @param quarantined whether a reinit has copied the WAL that it discards
+ * @param unpublished how often the upstream has not said what it gave up
  */
-record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> recorded, boolean quarantined) {
+record Rebuilding(
+        Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> recorded, boolean quarantined, int unpublished) {
 
-    static final Rebuilding NONE = new Rebuilding(Optional.empty(), Optional.empty(), false);
+    static final Rebuilding NONE = new Rebuilding(Optional.empty(), Optional.empty(), false, 0);
 
     private static final Duration COMPARE_AGAIN = Duration.ofSeconds(10);
+
+    /** With the pauses after failures, about a minute. */
+    private static final int MOST_QUESTIONS = 7;
 
     /** The next step towards {@code work}, a rewind or clone of the stopped server. */
     static void begin(Turn turn, ServerWork work, Upstream upstream) {
@@ -56,7 +61,7 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                 .filter(last -> isRetry(last, next))
                 .isEmpty()) {
             PersistentState.recorded(turn, next);
-            set(turn, new Rebuilding(discard, Optional.of(next), false));
+            set(turn, new Rebuilding(discard, Optional.of(next), false, 0));
         }
         if (turn.saved.storage().equals(turn.pledge.storage())) {
             var mustQuarantine =
@@ -117,7 +122,18 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                 .ifPresent(_ -> set(
                         turn,
                         new Rebuilding(
-                                Optional.of(discard), turn.server.storage().rebuild().recorded, false)));
+                                Optional.of(discard), turn.server.storage().rebuild().recorded, false, 0)));
+    }
+
+    /** An upstream that no agent runs any more never publishes. In the end the member keeps its data, and serves reads again. */
+    static boolean waitsForUpstream(Turn turn, ServerWork work, DiscardedWal wal) {
+        var running = turn.server.storage().rebuild();
+        if (running.unpublished >= MOST_QUESTIONS) {
+            assessed(turn, work, new WalStorage.Discard.Known(Optional.of(wal), Optional.empty()));
+            return false;
+        }
+        set(turn, new Rebuilding(Optional.empty(), running.recorded, false, running.unpublished + 1));
+        return true;
     }
 
     private static Rebuild describe(
@@ -162,11 +178,11 @@ record Rebuilding(Optional<WalStorage.Discard.Known> discard, Optional<Rebuild> 
                     done
                             ? NONE
                             : new Rebuilding(
-                                    Optional.empty(), turn.server.storage().rebuild().recorded, false));
+                                    Optional.empty(), turn.server.storage().rebuild().recorded, false, 0));
         }
         if (done && work instanceof ServerWork.QuarantineWal) {
             var running = turn.server.storage().rebuild();
-            set(turn, new Rebuilding(running.discard, running.recorded, true));
+            set(turn, new Rebuilding(running.discard, running.recorded, true, 0));
         }
         if (done && work instanceof ServerWork.Clone) {
             PersistentState.cloned(turn);

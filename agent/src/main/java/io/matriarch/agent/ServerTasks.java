@@ -90,6 +90,14 @@ final class ServerTasks {
                 ReplayGate.checked(turn, work, check);
             }
             case WorkResult.Assessed(WalStorage.Discard.Known known) -> Rebuilding.assessed(turn, work, known);
+            case WorkResult.Assessed(WalStorage.Discard.Unpublished(var wal)) -> {
+                if (Rebuilding.waitsForUpstream(turn, work, wal)) {
+                    conclude(
+                            turn,
+                            work,
+                            new Outcome.Failed("the upstream has not said yet whether it gave up " + wal.words()));
+                }
+            }
             case WorkResult.Assessed(WalStorage.Discard.Unknown(var why)) ->
                 conclude(turn, work, new Outcome.Failed(why));
             case WorkResult.Counted counted -> {

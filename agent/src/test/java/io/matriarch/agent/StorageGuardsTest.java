@@ -181,6 +181,18 @@ class StorageGuardsTest {
     }
 
     @Test
+    void keepsItsDataAndRunsAgainIfItsUpstreamNeverSaysWhatItGaveUp() {
+        var world = diverged(true);
+        world.discard = new WalStorage.Discard.Unpublished(
+                ((WalStorage.Discard.Known) world.discard).wal().orElseThrow());
+
+        assertThat(storage(world.told(follow(2)).runs(Duration.ofSeconds(20))).kept())
+                .isEmpty();
+        assertThat(storage(world.runs(Duration.ofMinutes(2))).kept()).isPresent();
+        assertThat(world.works()).contains("StartAlone").doesNotContain("Rewind", "Clone");
+    }
+
+    @Test
     void recordsRetriesOfACloneOnce() {
         var world = diverged(false)
                 .fails(ServerWork.Rewind.class)

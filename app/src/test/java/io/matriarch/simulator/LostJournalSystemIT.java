@@ -158,7 +158,7 @@ final class LostJournalSystemIT {
                             .anyMatch(row -> row.instance().equals(stale.toString())
                                     && row.timeline().isPresent()));
             assertThat(matriarch(lab, "failover", cluster, "--force", "--candidate", stale.toString(), "--dry-run"))
-                    .contains("promote " + stale, "will lack any commit");
+                    .contains("promote " + stale, "any commit that only another member has");
             matriarch(lab, "failover", cluster, "--force", "--candidate", stale.toString());
             await(
                     lab,

@@ -42,8 +42,16 @@ record EarlierData(FoundCluster found) {
             return Optional.of("the last primary was %s, which is not in the inventory; add it and apply again. %s"
                     .formatted(stranger.get(), consent("it")));
         }
+        var withoutData = claim.filter(last -> !hadSynchronousStandbys(last))
+                .flatMap(last -> found.report(last.instance()))
+                .filter(report -> report.postgres().system().isEmpty());
+        if (withoutData.isPresent()) {
+            return Optional.of("the last primary %s has no readable data directory; check its volumes. %s"
+                    .formatted(withoutData.get().instance(), consent("it")));
+        }
         // Every promotion is in etcd first, so only its last holder can be ahead, unless etcd has lost data.
         var isInEtcd = claim.filter(last -> !found.epochInEtcd().isBefore(last.epoch()) && !isOutrun(last))
+                .filter(last -> !found.isUnconfirmed(last.instance()))
                 .isPresent();
         var unknown = isInEtcd
                 ? found.silent().stream()

@@ -65,7 +65,7 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
     /** A member that returns from another history does not depose a leader on which the journal and etcd agree. */
     private Stream<LastLeader> remembered() {
         var isServing = state.leader()
-                .filter(leader -> seen.isHeldBy(leader.instance()))
+                .filter(leader -> seen.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
                 .isPresent();
         return isServing
                 ? Stream.empty()
@@ -73,6 +73,14 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
                         .filter(last -> state.system()
                                 .map(last.givenUp().system()::equals)
                                 .orElse(true));
+    }
+
+    /** Whether it has written its epoch into an empty etcd itself, which then proves nothing. */
+    boolean isUnconfirmed(InstanceId id) {
+        return report(id)
+                .flatMap(FoundCluster::lastLeader)
+                .flatMap(LastLeader::unconfirmedFrom)
+                .isPresent();
     }
 
     private Stream<LastLeader> lastLeaders() {

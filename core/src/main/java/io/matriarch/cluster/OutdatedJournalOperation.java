@@ -17,8 +17,7 @@ import java.util.stream.Stream;
 record OutdatedJournalOperation(DecisionContext context, String obstacle) implements Operation {
 
     private static final Duration EXPECTED = Duration.ofMinutes(2);
-    private static final String UNREACHABLE_COMMITS =
-            "any commit that no reachable member has; the other members keep their data";
+    private static final String UNREACHABLE_COMMITS = "any commit that no reachable member has";
 
     /** An adoption takes an epoch above etcd's by itself. */
     static Stream<OutdatedJournalOperation> in(DecisionContext context) {

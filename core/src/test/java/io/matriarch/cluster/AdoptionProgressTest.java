@@ -362,6 +362,28 @@ final class AdoptionProgressTest {
     }
 
     @Test
+    void aLastPrimaryWhoseVolumeIsMissingIsWaitedFor() {
+        apply(Scene.declaration());
+        etcd(released(2));
+        empty(2);
+        stopped(1, 4, "0/4000000", remembers(2, 4));
+        stopped(3, 4, "0/4000000", remembers(2, 4));
+
+        assertThat(recorded).isEmpty();
+        assertThat(note(1)).contains("pg-test-2 has no readable data directory");
+    }
+
+    @Test
+    void anEpochThatAStalePrimaryWroteIntoAnEmptyEtcdRulesOutNoLaterOne() {
+        apply(Scene.declaration());
+        etcd(held(1, new Epoch(1)));
+        stopped(1, 1, "0/9000000", remembers(1, 1).map(last -> last.unconfirmed(Lsn.parse("0/8000000"))));
+        after(Duration.ofMinutes(5));
+
+        assertThat(recorded).isEmpty();
+    }
+
+    @Test
     void aNewClusterIsBootstrappedWithoutAMemberOnlyOnConsent() {
         apply(Scene.declaration());
         etcd(EMPTY_ETCD);
@@ -498,7 +520,7 @@ final class AdoptionProgressTest {
                 ? GivenUp.nothing(SYSTEM)
                 : GivenUp.nothing(SYSTEM).withTail(new Timeline(1), Lsn.parse("0/3000000"));
         return Optional.of(new LastLeader(
-                instance(leader), new Epoch(epoch), true, Optional.of(new Timeline(epoch)), givenUp, false));
+                instance(leader), new Epoch(epoch), true, Optional.of(new Timeline(epoch)), givenUp, Optional.empty()));
     }
 
     /** A stopped standby whose agent has accepted the epoch with the number of its timeline. */

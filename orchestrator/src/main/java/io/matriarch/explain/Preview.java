@@ -95,7 +95,7 @@ public record Preview(
                 Optional.of(DestructionBody.of(state.name(), destroys)));
     }
 
-    /** The consent to go on without the members for which an {@code apply} waits. They keep their data. */
+    /** The consent to go on without the members for which an {@code apply} waits. */
     private static Preview withoutLeader(ClusterState next, LiveInputs live) {
         var ruling = new Ruling(
                 Ruling.Action.PROMOTE,
@@ -111,7 +111,9 @@ public record Preview(
                 Optional.empty(),
                 true,
                 DecisionReport.of(Optional.empty(), ruling, live.at(), Optional.of(live.observed())),
-                List.of("the cluster will lack any commit that only another member has; that member keeps its data"),
-                Optional.of(List.of()));
+                List.of(),
+                Optional.of(DestructionBody.of(
+                        next.name(),
+                        List.of(new Destruction(Destruction.Kind.WAL, "any commit that only another member has")))));
     }
 }

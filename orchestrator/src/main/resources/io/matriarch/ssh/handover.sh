@@ -317,7 +317,8 @@ leave_alone() {
         replace_file "$start_conf" 644 <"$adopted/original/start.conf" || exit 1
     fi
     if grep -qs '^matriarch\.parameters = ' "$data/postgresql.conf"; then
-        sed -i -e '/^restart_after_crash = /d' -e '/ # while a disk fills$/d' -e '/^synchronous_standby_names = .*"nobody"/d' "$data/postgresql.conf" || exit 1
+        sed -i -e '/^restart_after_crash = /d' -e '/ # while a disk fills$/d' -e '/^matriarch\.given_up = /d' -e "/given-up\.conf'\$/d" \
+            -e '/^synchronous_standby_names = .*"nobody"/d' "$data/postgresql.conf" || exit 1
         find_server
         kill -HUP "$postmaster"
     fi

@@ -24,9 +24,10 @@ final class BranchSource implements AutoCloseable {
 
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
-    /** The primary commits a heartbeat write every second. */
+    /** The primary commits a heartbeat write every second. A foreign upstream may be idle, and clocks may differ. */
     private static final String IS_CURRENT = """
-        SELECT 1 WHERE NOT pg_is_in_recovery() OR now() - pg_last_xact_replay_timestamp() < interval '20 s'""";
+        SELECT 1 WHERE NOT pg_is_in_recovery() OR now() - pg_last_xact_replay_timestamp() < interval '20 s'
+                OR (pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() AND EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'))""";
 
     private final JobRun run;
     private final Map<Secret, Secret> verifiers = new HashMap<>();

@@ -73,10 +73,19 @@ record LocalDiscards(
         try {
             return rejoining.keepTail(
                     discarded.from(),
-                    wal.history().current(),
+                    lastTimeline(discarded),
                     discarded.commits().isPresent());
         } catch (IOException e) {
             return new Outcome.Failed("cannot quarantine the diverged WAL: " + e.getMessage());
+        }
+    }
+
+    /** A damaged history file must not keep a reinit from replacing it. */
+    private Timeline lastTimeline(DiscardedWal discarded) {
+        try {
+            return wal.history().current();
+        } catch (IOException unreadable) {
+            return discarded.timeline();
         }
     }
 
@@ -150,14 +159,14 @@ record LocalDiscards(
                 return discarded;
             }
             var commits = new LongSummaryStatistics();
+            var visitor = new WalCommits(
+                    discarded.from(), commit -> commits.accept(commit.lsn().value()));
             try (var pages = new WalPages(local.home.data().resolve("pg_wal"), ours.history(), control.get())) {
-                return new WalRecords(
-                                pages,
-                                new WalCommits(
-                                        discarded.from(),
-                                        commit -> commits.accept(commit.lsn().value())))
+                return new WalRecords(pages, visitor)
                         .endAfter(discarded.from(), local.waiting.deadline(SCAN))
                         .filter(end -> end.isAtLeast(discarded.to()))
+                        // A client relies on a prepared transaction as on a commit.
+                        .filter(_ -> commits.getCount() > 0 || !visitor.hasSeenPrepare())
                         .map(_ -> discarded.holding(
                                 commits.getCount(),
                                 Optional.of(new Lsn(commits.getMax())).filter(_ -> commits.getCount() > 0)))

@@ -23,6 +23,7 @@ final class WalCommits implements WalRecords.Visitor {
     private static final int LOGICAL_MESSAGE_MANAGER = 21;
     private static final int OPERATION_MASK = 0x70;
     private static final int COMMIT = 0x00;
+    private static final int PREPARE = 0x10;
     private static final int COMMIT_PREPARED = 0x30;
 
     private static final int DATA_SHORT = 255;
@@ -45,6 +46,7 @@ final class WalCommits implements WalRecords.Visitor {
     private final Lsn from;
     private final Sink sink;
     private final Set<Long> heartbeats = new TreeSet<>();
+    private boolean prepare;
 
     /** @param from commits that begin before this position are left out */
     WalCommits(Lsn from, Sink sink) {
@@ -58,6 +60,7 @@ final class WalCommits implements WalRecords.Visitor {
             heartbeats.add(xid);
         }
         var operation = info & OPERATION_MASK;
+        prepare |= manager == TRANSACTION_MANAGER && operation == PREPARE && start.isAtLeast(from);
         if (manager == TRANSACTION_MANAGER && (operation == COMMIT || operation == COMMIT_PREPARED)) {
             var data = mainData(body);
             if (!heartbeats.remove(xid) && start.isAtLeast(from) && data.remaining() >= Long.BYTES) {
@@ -65,6 +68,10 @@ final class WalCommits implements WalRecords.Visitor {
                         new QuarantinedWal.Commit(xid, start, POSTGRES_EPOCH.plus(data.getLong(0), ChronoUnit.MICROS)));
             }
         }
+    }
+
+    boolean hasSeenPrepare() {
+        return prepare;
     }
 
     private static boolean isHeartbeat(ByteBuffer message) {

@@ -88,9 +88,13 @@ class DiscardRuleTest {
 
     @Test
     void aPrimaryThatHasLedByAnEmptyEtcdKeepsWhatItWrote() {
-        last = Optional.of(wrote(1).withUnconfirmed(true));
-
+        last = Optional.of(wrote(1).unconfirmed(Lsn.parse("0/500")));
         assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, TAIL)).isEqualTo(Verdict.KEEPS);
+
+        last = Optional.of(wrote(1).unconfirmed(Lsn.parse("0/400")));
+        assertThat(inCluster(OLD_PRIMARY, SUCCESSOR, TAIL))
+                .as("a failover since")
+                .isEqualTo(Verdict.DISCARDS);
     }
 
     @Test
@@ -124,7 +128,12 @@ class DiscardRuleTest {
 
     private static LastLeader wrote(int timeline) {
         return new LastLeader(
-                InstanceId.parse("pg-test-1"), new Epoch(1), true, Optional.of(new Timeline(timeline)), NOTHING, false);
+                InstanceId.parse("pg-test-1"),
+                new Epoch(1),
+                true,
+                Optional.of(new Timeline(timeline)),
+                NOTHING,
+                Optional.empty());
     }
 
     private static Fitness.Past past(int timeline, String history, int end, boolean standby) {

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.internal.DiscardRule;
 import io.matriarch.agent.postgres.internal.GivenUpParameter;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A member of a standby cluster has replayed a commit that its upstream, on a new timeline, lacks. */
@@ -40,7 +44,7 @@ class GivenUpIT {
 
             assertThat(assess(member, upstream))
                     .as("before it has published")
-                    .isInstanceOf(WalStorage.Discard.Unknown.class);
+                    .isInstanceOf(WalStorage.Discard.Unpublished.class);
 
             publish(upstream, nothing);
             var kept = wal(assess(member, upstream));
@@ -68,6 +72,31 @@ class GivenUpIT {
                     .isInstanceOf(PostgresServer.Outcome.Failed.class);
             assertDone(member.server().storage().relay(SECOND, upstream.asUpstream()));
             awaitPublished(member, tail);
+        }
+    }
+
+    @Test
+    void aPreparedTransactionIsNotDiscardedWithoutADecision() {
+        var declared =
+                ClusterSettings.defaults().withParameters(new TreeMap<>(Map.of("max_prepared_transactions", "2")));
+        try (var herd = Herd.of(2, "", declared, new TreeMap<>())) {
+            herd.bootstrap(1);
+            herd.join(2, 1);
+            var primary = herd.member(1);
+            var standby = herd.member(2);
+            assertDone(primary.server().stop(Herd.LIMIT));
+            assertDone(standby.server().promote(Herd.LIMIT));
+            assertDone(primary.server().startPrimary());
+            Herd.awaitState(primary, ServerState.RUNNING);
+            assertDone(primary.server().stop(Herd.LIMIT));
+            assertThat(wal(assess(primary, standby)).beyondDecision()).isFalse();
+
+            assertDone(primary.server().startPrimary());
+            Herd.awaitState(primary, ServerState.RUNNING);
+            primary.execute("BEGIN; CREATE TABLE orders (); PREPARE TRANSACTION 'xa'");
+            assertDone(primary.server().stop(Herd.LIMIT));
+
+            assertThat(wal(assess(primary, standby)).beyondDecision()).isTrue();
         }
     }
 

@@ -76,9 +76,7 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
             shared.removeLast();
         }
         var decided = grounds.history().flatMap(RecordedHistory::givenUp);
-        var own = decided.filter(
-                        _ -> grounds.last().filter(LastLeader::unconfirmed).isEmpty())
-                .orElseGet(() -> GivenUp.nothing(ours.system()));
+        var own = decided.filter(this::knowsLastStart).orElseGet(() -> GivenUp.nothing(ours.system()));
         if (wal.commits().equals(Optional.of(0L)) || covers(own, fork, lost, shared)) {
             return known(wal.permitted());
         }
@@ -91,13 +89,21 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
                     : facts.published()
                             .map(upstream ->
                                     known(covers(own.and(upstream), fork, lost, shared) ? wal.permitted() : wal))
-                            .orElseGet(() -> new WalStorage.Discard.Unknown(
-                                    "the upstream has not said yet which WAL was given up for its timeline"));
+                            .orElseGet(() -> new WalStorage.Discard.Unpublished(wal));
         }
         if (decided.isEmpty()) {
             return new WalStorage.Discard.Unknown("no orchestrator has said yet which WAL was given up");
         }
         return theirs.receives() ? new WalStorage.Discard.Unknown("the leader has not been promoted") : known(wal);
+    }
+
+    private boolean knowsLastStart(GivenUp givenUp) {
+        return grounds.last()
+                .flatMap(LastLeader::unconfirmedFrom)
+                .map(start -> givenUp.from(ours.history().current())
+                        .filter(from -> !start.isAtLeast(from))
+                        .isPresent())
+                .orElse(true);
     }
 
     /** No upstream can give up what this cluster has acknowledged. Once it has followed one to a later timeline, that one has all of it. */

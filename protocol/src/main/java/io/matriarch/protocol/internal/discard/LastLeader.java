@@ -3,6 +3,7 @@ package io.matriarch.protocol.internal.discard;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.util.Optional;
 
@@ -12,8 +13,8 @@ import java.util.Optional;
  *
  * @param writable false in a standby cluster
  * @param ownTimeline the last that this cluster wrote itself; it stays when the cluster becomes a standby cluster, until the data are replaced
- * @param unconfirmed whether this member has taken the leader key from an empty etcd, and was not told to lead since. It may have been replaced
- *     before that, so no decision can have named what it has written
+ * @param unconfirmedFrom where its WAL ended when it took the leader key from an empty etcd to start as primary. It may have been replaced
+ *     before that, so only a decision that relies on a later position can have known what it has written since
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record LastLeader(
@@ -22,14 +23,18 @@ public record LastLeader(
         boolean writable,
         Optional<Timeline> ownTimeline,
         GivenUp givenUp,
-        boolean unconfirmed) {
+        Optional<Lsn> unconfirmedFrom) {
 
     /** The same for a data directory that is a fresh clone. */
     public LastLeader cloned() {
-        return new LastLeader(instance, epoch, writable, ownTimeline.filter(_ -> writable), givenUp, false);
+        return new LastLeader(instance, epoch, writable, ownTimeline.filter(_ -> writable), givenUp, Optional.empty());
     }
 
-    public LastLeader withUnconfirmed(boolean next) {
-        return new LastLeader(instance, epoch, writable, ownTimeline, givenUp, next);
+    public LastLeader unconfirmed(Lsn from) {
+        return new LastLeader(instance, epoch, writable, ownTimeline, givenUp, Optional.of(from));
+    }
+
+    public LastLeader confirmed() {
+        return new LastLeader(instance, epoch, writable, ownTimeline, givenUp, Optional.empty());
     }
 }
