@@ -9,9 +9,11 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -77,7 +79,7 @@ public sealed interface Action {
     record HangUp(long channel) implements Action {}
 
     /** Look what of the inside of the server somebody has changed by hand, and answer that channel. */
-    record FindDrift(long channel, long question) implements Action {}
+    record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {}
 
     /** Tell every channel. */
     record Tell(AgentReport report) implements Action {}

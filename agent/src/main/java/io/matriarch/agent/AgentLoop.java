@@ -15,7 +15,9 @@ import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.runtime.TcpProbe;
@@ -140,6 +142,10 @@ final class AgentLoop {
 
     private long step(Input input) {
         var before = state.lastReport();
+        if (input instanceof Input.Received(var channel, ToAgent.ChangeCatalog order)
+                && !Orders.isSucceeded(state.channels(), channel)) {
+            outlets.server().order(order);
+        }
         var step = AgentDecider.step(state, input, ticker.nanos());
         state = step.next();
         // First, so that whoever stops the server finds everybody told.
@@ -212,10 +218,13 @@ final class AgentLoop {
                 LOG.info("closing channel {}: another orchestrator has connected", channel);
                 outlets.control().hangUp(channel);
             }
-            case Action.FindDrift(var channel, var question) ->
-                beside(
-                        "find-drift",
-                        () -> outlets.control().send(channel, new FromAgent.DriftFound(question, drift())));
+            case Action.FindDrift(var channel, var question, var drops) -> {
+                var declared = state.config().settings();
+                beside("find-drift", () -> {
+                    var report = drift(drops).withoutDropsOf(declared);
+                    outlets.control().send(channel, new FromAgent.DriftFound(question, report));
+                });
+            }
             case Action.Tell(var report) -> {
                 outlets.control().tell(new FromAgent.Reported(report));
                 outlets.reported()
@@ -268,9 +277,9 @@ final class AgentLoop {
         }
     }
 
-    private DriftReport drift() {
+    private DriftReport drift(List<CatalogObject> drops) {
         try {
-            return outlets.server().drift(DRIFT_PATIENCE);
+            return outlets.server().drift(DRIFT_PATIENCE, drops);
         } catch (RuntimeException bug) {
             LOG.error("internal error while checking for configuration drift", bug);
             return DriftReport.unknown(bug.toString());

@@ -50,7 +50,10 @@ final class Orders {
             // The shell hands them to the IntegrityLink.
             case ToAgent.Jobs _, ToAgent.ReadCatalog _ -> {}
             case ToAgent.RequestReport() -> Reporting.requested(turn);
-            case ToAgent.FindDrift(var question) -> turn.act(new Action.FindDrift(channel, question));
+            case ToAgent.FindDrift(var question, var drops) ->
+                turn.act(new Action.FindDrift(channel, question, drops.orElse(List.of())));
+            // The shell has handed it to the server, which converges after it has been reconfigured.
+            case ToAgent.ChangeCatalog _ -> ServerTasks.requestReconfigure(turn);
             case ToAgent.Retire(var onlyIfIdle) -> {
                 var idle = turn.holding.handle().isEmpty() && turn.duty.isIdle();
                 if (!onlyIfIdle || idle) {
@@ -65,11 +68,11 @@ final class Orders {
             reject(turn, channel, Optional.empty(), "this is the agent of " + turn.config.instance());
             return;
         }
-        if (isSucceeded(turn, channel)) {
+        if (isSucceeded(turn.channels, channel)) {
             turn.act(new Action.HangUp(channel));
             return;
         }
-        // A leader that hears the same again shall see to it: somebody may have changed roles or databases by hand.
+        // A primary that hears the same again checks its slots and Matriarch's own roles, and no user's object.
         if (!ServerSettings.of(config).equals(turn.settings())
                 || turn.server.seen().isWritable()) {
             ServerTasks.requestReconfigure(turn);
@@ -88,8 +91,8 @@ final class Orders {
      * Whether another orchestrator has attached since, and has said itself what is declared: this may be the last word of one that is gone,
      * which the network has kept for long. Whoever is still there says it anew when it attaches again.
      */
-    private static boolean isSucceeded(Turn turn, long channel) {
-        var later = turn.channels.stream().dropWhile(open -> open != channel).skip(1);
+    static boolean isSucceeded(List<Long> channels, long channel) {
+        var later = channels.stream().dropWhile(open -> open != channel).skip(1);
         return later.anyMatch(open -> open != Input.DECIDER_CHANNEL);
     }
 

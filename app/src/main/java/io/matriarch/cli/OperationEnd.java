@@ -5,6 +5,10 @@ import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.CatalogChangeAbandoned;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.CatalogChanged;
+import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -146,6 +150,8 @@ sealed interface OperationEnd {
             case InstanceLost e -> Optional.empty();
             case InstanceHealthChanged e -> Optional.empty();
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> Optional.empty();
+            case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->
+                Optional.empty();
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, PageDamageChanged _, SystemRestored _ ->
                 Optional.empty();
             case InstanceRedeclared e -> Optional.empty();

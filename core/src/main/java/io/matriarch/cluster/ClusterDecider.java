@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.cluster.internal.site.SiteDecider;
 import io.matriarch.failover.CandidateRanking;
@@ -192,6 +193,7 @@ public final class ClusterDecider {
         var events = new ArrayList<ClusterEvent>();
         events.add(new ClusterRegistered(spec.name(), spec.settings().datedAt(now), now));
         spec.instances().forEach(instance -> events.add(new InstanceAdded(instance, now)));
+        CatalogDecisions.onApply(state, spec.settings(), spec, now).ifPresent(events::add);
         return new Decision.Accepted(Optional.empty(), events);
     }
 
@@ -228,6 +230,11 @@ public final class ClusterDecider {
         if (!contradictions.isEmpty()) {
             return refused(new Refusal.Contradiction(contradictions));
         }
+        var unknownDrop = CatalogDecisions.objection(state, settings, spec);
+        if (unknownDrop.isPresent()) {
+            return refused(new Refusal.NotReady(state.name(), unknownDrop.get()));
+        }
+        CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
         var rollout = rollout(after(events), events);
         var next = after(events);
         var promotion = Promotion.event(next, seen, now, ids).filter(_ -> !JournalGap.exists(state, seen));

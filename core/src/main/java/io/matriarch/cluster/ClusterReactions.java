@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.catalog.CatalogProgress;
 import io.matriarch.cluster.internal.site.SiteProgress;
 import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverDecision;
@@ -245,6 +246,9 @@ public final class ClusterReactions {
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             RotationProgress.event(state, leader, seen, now).ifPresent(events::add);
+        }
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+            events.addAll(CatalogProgress.events(state, seen, now));
         }
         return new Reaction(FirstWrite.superseding(state, events, now), assessed.needs());
     }

@@ -7,6 +7,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -18,6 +19,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -303,6 +305,12 @@ final class InstanceRows {
                 .flatMap(PostgresReport::parameters)
                 .map(ParameterReport::sentences)
                 .ifPresent(troubles::addAll);
+        node.postgres()
+                .flatMap(PostgresReport::parameters)
+                .flatMap(ParameterReport::contents)
+                .flatMap(ContentsReport::catalog)
+                .flatMap(CatalogReport::note)
+                .ifPresent(troubles::add);
         return troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
@@ -39,7 +40,8 @@ final class RestoreProgress {
         }
         return state.change().isPresent()
                 ? List.of()
-                : List.of(new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
+                : CatalogDecisions.onRestore(
+                        state, new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
     }
 
     /** Timelines are told apart by their numbers alone, and the new leader's may have the number that the restored data have. */

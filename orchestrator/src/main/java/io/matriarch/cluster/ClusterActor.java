@@ -43,6 +43,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.story.EventNarrator;
 import io.matriarch.story.EventSentences;
 import java.time.Duration;
@@ -79,7 +80,17 @@ public final class ClusterActor
     public record GetView(ActorRef<ClusterView> replyTo) implements Message {}
 
     /** Say what of the inside of the leader somebody has changed by hand. */
-    public record FindDrift(ActorRef<DriftReport> replyTo) implements Message {}
+    public record FindDrift(List<CatalogObject> drops, ActorRef<DriftReport> replyTo) implements Message {
+
+        public FindDrift {
+            drops = List.copyOf(drops);
+        }
+
+        /** Without objects whose OIDs are wanted. */
+        public FindDrift(ActorRef<DriftReport> replyTo) {
+            this(List.of(), replyTo);
+        }
+    }
 
     /** Say what the backup repositories of one host hold. */
     public record ReadCatalog(InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo)
@@ -219,7 +230,7 @@ public final class ClusterActor
         return switch (message) {
             case Execute execute -> onExecute(state, execute);
             case GetView ask -> Effect().reply(ask.replyTo(), view(state));
-            case FindDrift find -> onFindDrift(state, find.replyTo());
+            case FindDrift find -> onFindDrift(state, find);
             case ReadCatalog read -> {
                 crew.readCatalog(read);
                 yield Effect().noReply();
@@ -361,13 +372,13 @@ public final class ClusterActor
         };
     }
 
-    private ReplyEffect<ClusterEvent, ClusterState> onFindDrift(ClusterState state, ActorRef<DriftReport> replyTo) {
+    private ReplyEffect<ClusterEvent, ClusterState> onFindDrift(ClusterState state, FindDrift find) {
         state.leader()
                 .map(Leadership::instance)
                 .filter(crew::supervises)
                 .ifPresentOrElse(
-                        leader -> crew.findDrift(leader, replyTo),
-                        () -> replyTo.tell(DriftReport.unknown("it currently has no leader")));
+                        leader -> crew.findDrift(leader, find),
+                        () -> find.replyTo().tell(DriftReport.unknown("it currently has no leader")));
         return Effect().noReply();
     }
 

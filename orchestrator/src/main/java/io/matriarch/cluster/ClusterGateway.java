@@ -6,6 +6,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,6 +29,11 @@ public interface ClusterGateway {
 
     /** What of the inside of the leader somebody has changed by hand; says so when it cannot be asked in time. */
     CompletionStage<DriftReport> drift(ClusterName cluster);
+
+    /** The same, with the OIDs of those of {@code drops} that exist. */
+    default CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
+        return drift(cluster);
+    }
 
     /**
      * The backup repositories of one host; says so when it cannot be asked in time.

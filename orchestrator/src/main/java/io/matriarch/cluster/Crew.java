@@ -9,7 +9,6 @@ import io.matriarch.node.NodeNews;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.node.NodeSupervisor;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -66,6 +65,7 @@ final class Crew {
 
     private final UpgradeRelay upgrades = new UpgradeRelay(this::send);
     private final JobRelay jobs = new JobRelay(this::send);
+    private final CatalogRelay catalog = new CatalogRelay(this::send);
     private @Nullable ClusterState directed;
     private int spawned;
 
@@ -102,6 +102,7 @@ final class Crew {
         state.rollout().ifPresent(rollout -> remind(seen, rollout, now));
         upgrades.direct(state, now);
         jobs.direct(state, seen, now);
+        catalog.direct(state, seen, now);
         Appeals.messages(state, seen).forEach(this::relay);
     }
 
@@ -286,7 +287,7 @@ final class Crew {
         fenceFailures.remove(id);
     }
 
-    /** Has all agents told again what is declared, with the next direction; a leader sees to it then. */
+    /** Has all agents told again what is declared, with the next direction; a leader then checks its slots and Matriarch's own roles. */
     void remindOfDeclaration() {
         profiles.clear();
         directed = null;
@@ -301,8 +302,8 @@ final class Crew {
     }
 
     /** Asks what of the inside of a leader somebody has changed by hand. */
-    void findDrift(InstanceId leader, ActorRef<DriftReport> replyTo) {
-        tell(leader, new NodeSupervisor.FindDrift(replyTo));
+    void findDrift(InstanceId leader, ClusterActor.FindDrift find) {
+        tell(leader, new NodeSupervisor.FindDrift(find.drops(), find.replyTo()));
     }
 
     void readCatalog(ClusterActor.ReadCatalog read) {

@@ -4,10 +4,12 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.spec.ClusterSpec;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +25,7 @@ final class ApplyCommands {
 
     private final Map<ClusterName, DeclaredCluster> clusters;
     private final Map<NodeAddress, ClusterName> owners;
+    private final Map<ClusterName, DriftReport> drifts;
     private final DeclaredSecrets secrets;
     private final ClusterGateway gateway;
     private final Attribution by;
@@ -35,6 +38,7 @@ final class ApplyCommands {
     ApplyCommands(
             Map<ClusterName, DeclaredCluster> clusters,
             Map<NodeAddress, ClusterName> owners,
+            Map<ClusterName, DriftReport> drifts,
             DeclaredSecrets secrets,
             ClusterGateway gateway,
             Attribution by,
@@ -42,6 +46,7 @@ final class ApplyCommands {
             Journal journal) {
         this.clusters = clusters;
         this.owners = owners;
+        this.drifts = drifts;
         this.secrets = secrets;
         this.gateway = gateway;
         this.by = by;
@@ -85,8 +90,12 @@ final class ApplyCommands {
     private CompletionStage<CommandAnswer> propose(DeclaredCluster declared) {
         return secrets.propose(
                 new DeclaredSecrets.Sources(declared, upstream(declared), Map.of()),
-                spec -> etcd.around(
-                        spec.name(), journal, () -> gateway.execute(spec.name(), new ClusterCommand.Apply(spec), by)));
+                spec -> etcd.around(spec.name(), journal, () -> gateway.execute(spec.name(), command(spec), by)));
+    }
+
+    private ClusterCommand command(ClusterSpec spec) {
+        var drift = drifts.get(spec.name());
+        return new ClusterCommand.Apply(drift == null ? spec : spec.with(drift.findings()));
     }
 
     private Optional<ClusterName> upstream(DeclaredCluster declared) {

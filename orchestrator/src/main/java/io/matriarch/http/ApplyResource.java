@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.handover.HandoverFailure;
@@ -34,6 +35,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.repository.internal.RepositoryCheck;
@@ -123,7 +125,7 @@ final class ApplyResource {
                         call.caller(),
                         inventory.clusters().values(),
                         dryRun,
-                        (views, conflicts) -> drifts(inventory, after.isEmpty() ? views : List.of())
+                        (views, conflicts) -> drifts(inventory, views, after)
                                 .thenCompose(drifts ->
                                         journal.async(() -> draft(inventory, views, drifts, conflicts, moveEtcd)))
                                 .thenCompose(draft -> after.isEmpty()
@@ -173,22 +175,31 @@ final class ApplyResource {
         return inventory;
     }
 
-    /** What somebody has changed by hand on the leaders of clusters that are declared and there. */
-    private CompletionStage<SortedMap<ClusterName, DriftReport>> drifts(Inventory inventory, List<ClusterView> views) {
-        var names = views.stream()
+    /**
+     * What somebody has changed by hand on the leaders of clusters that are declared and there, and what would be dropped. A later part of an
+     * inventory asks only the clusters that it drops something in.
+     */
+    private CompletionStage<SortedMap<ClusterName, DriftReport>> drifts(
+            Inventory inventory, List<ClusterView> views, String after) {
+        var drops = new TreeMap<ClusterName, List<CatalogObject>>();
+        views.stream()
                 .map(ClusterView::state)
                 .filter(state ->
                         state.lifecycle() == Lifecycle.MANAGED && state.leader().isPresent())
-                .map(ClusterState::name)
-                .filter(name -> inventory.cluster(name).isPresent())
-                .toList();
-        return Bounded.map(names, DRIFT_CHECKS_AT_ONCE, gateway::drift).thenApply(reports -> {
-            var drifts = new TreeMap<ClusterName, DriftReport>();
-            for (var i = 0; i < names.size(); i++) {
-                drifts.put(names.get(i), reports.get(i));
-            }
-            return drifts;
-        });
+                .forEach(state -> inventory
+                        .cluster(state.name())
+                        .map(declared -> CatalogDecisions.wantedDrops(state, declared.spec().settings()))
+                        .filter(wanted -> after.isEmpty() || !wanted.isEmpty())
+                        .ifPresent(wanted -> drops.put(state.name(), wanted)));
+        var names = List.copyOf(drops.keySet());
+        return Bounded.map(names, DRIFT_CHECKS_AT_ONCE, name -> gateway.drift(name, drops.getOrDefault(name, List.of())))
+                .thenApply(reports -> {
+                    var drifts = new TreeMap<ClusterName, DriftReport>();
+                    for (var i = 0; i < names.size(); i++) {
+                        drifts.put(names.get(i), reports.get(i));
+                    }
+                    return drifts;
+                });
     }
 
     /** With wrong credentials the primary would lose its lease. */
@@ -339,7 +350,8 @@ final class ApplyResource {
     private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by, String after, Instant until) {
         var clusters = new TreeMap<>(draft.inventory().clusters());
         clusters.keySet().removeIf(name -> name.value().compareTo(after) <= 0);
-        var commands = new ApplyCommands(clusters, draft.owners(), secrets, gateway, by, draft.etcd(), journal);
+        var commands =
+                new ApplyCommands(clusters, draft.owners(), draft.drifts(), secrets, gateway, by, draft.etcd(), journal);
         return Bounded.map(
                         List.copyOf(clusters.values()),
                         COMMANDS_AT_ONCE,

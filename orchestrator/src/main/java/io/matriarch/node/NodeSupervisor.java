@@ -22,6 +22,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
@@ -80,7 +81,17 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     public record RequestReport() implements Command {}
 
     /** Ask the agent what of the inside of its server somebody has changed by hand. */
-    public record FindDrift(ActorRef<DriftReport> replyTo) implements Command {}
+    public record FindDrift(List<CatalogObject> drops, ActorRef<DriftReport> replyTo) implements Command {
+
+        public FindDrift {
+            drops = List.copyOf(drops);
+        }
+
+        /** Without objects whose OIDs are wanted. */
+        public FindDrift(ActorRef<DriftReport> replyTo) {
+            this(List.of(), replyTo);
+        }
+    }
 
     /** Ask the agent what its backup repositories hold. */
     public record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo) implements Command {}
@@ -236,7 +247,10 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
             }
             case Configure(var changed) -> onConfigure(changed);
             case RequestReport() -> sendWhenAttached(new ToAgent.RequestReport());
-            case FindDrift(var replyTo) -> ask(drifts, replyTo, ToAgent.FindDrift::new);
+            case FindDrift(var drops, var replyTo) -> {
+                var wanted = Optional.of(drops).filter(some -> !some.isEmpty());
+                ask(drifts, replyTo, number -> new ToAgent.FindDrift(number, wanted));
+            }
             case ReadCatalog(var archivesFirst, var replyTo) ->
                 ask(catalogs, replyTo, number -> new ToAgent.ReadCatalog(number, archivesFirst));
             case Relay(ToAgent.Cancel cancel) -> onCancel(cancel);

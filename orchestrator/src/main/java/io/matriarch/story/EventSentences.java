@@ -7,6 +7,10 @@ import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.CatalogChangeAbandoned;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.CatalogChanged;
+import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -134,6 +138,10 @@ public final class EventSentences {
             case JobEnded e -> IntegritySentences.of(e);
             case PageDamageChanged e -> IntegritySentences.of(e);
             case SystemRestored e -> IntegritySentences.of(e);
+            case CatalogChangeOrdered e -> CatalogSentences.of(e);
+            case CatalogChanged e -> CatalogSentences.of(e);
+            case CatalogChangeAbandoned e -> CatalogSentences.of(e);
+            case CatalogRepaired e -> CatalogSentences.of(e);
             case ArchiveGapFound e -> e.gap().sentence();
             case InstanceHealthChanged e ->
                 e.ailment()
@@ -276,6 +284,8 @@ public final class EventSentences {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> List.of();
             case SiteSwitchAdvanced _, SiteSwitchEnded _, SiteRoleChanged _ -> List.of();
             case JobStarted _, PageDamageChanged _, SystemRestored _, ArchiveGapFound _ -> List.of();
+            case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
+            case CatalogChanged e -> CatalogSentences.details(e);
             case BranchOpened e -> IntegritySentences.details(e.result());
             case JobEnded e -> IntegritySentences.details(e.result());
             case LeaderRecovered e -> List.of();

@@ -10,6 +10,10 @@ import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.CatalogChangeAbandoned;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.CatalogChanged;
+import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -97,6 +101,9 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
@@ -332,6 +339,16 @@ public final class SampleEvents {
                 new ArchiveGapFound(
                         CLUSTER.instance(9), new ArchiveHealth.Gap("repo1", "000000010000000000000007", true), at(31)),
                 new PageDamageChanged(CLUSTER.instance(9), Optional.of("checksum failure in database app"), at(31)),
+                new CatalogChangeOrdered(catalogOrder(), at(31)),
+                new CatalogChanged(
+                        ONE,
+                        List.of("role app: ALTER ROLE \"app\" PASSWORD ..."),
+                        catalogOrder().drops(),
+                        catalogOrder()
+                                .leaving(List.of(), List.of(new CatalogOrder.Retry("roles", Optional.of("role app")))),
+                        at(31)),
+                new CatalogChangeAbandoned("the cluster is being restored", catalogOrder().drops(), at(31)),
+                new CatalogRepaired(ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),
                 new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(31)),
                 new SiteRoleChanged(
                         new SiteRecord(1, SiteRole.DEMOTED, Optional.of(siteToken())),
@@ -547,6 +564,12 @@ public final class SampleEvents {
                 "its timeline has diverged",
                 Optional.of(wal),
                 Optional.of("WAL is unreadable"));
+    }
+
+    private static CatalogOrder catalogOrder() {
+        var schema = new CatalogObject(
+                CatalogObject.Kind.SCHEMA, "old", Optional.of(new DatabaseName("app")), Optional.of(16_384L));
+        return CatalogOrder.opened(at(31), CatalogOrder.Cause.APPLY, List.of(schema));
     }
 
     private static JobResult jobResult() {

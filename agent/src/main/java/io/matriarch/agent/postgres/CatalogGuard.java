@@ -35,7 +35,7 @@ final class CatalogGuard {
             WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'template1')""";
 
     /** Database 0 stands for shared catalogs. A lock that is only requested blocks a login too. */
-    private static final String WITH_LOCKED_CATALOG = """
+    static final String WITH_LOCKED_CATALOG = """
             SELECT DISTINCT d.datname FROM pg_locks l JOIN pg_database d ON l.database IN (0, d.oid)
             WHERE l.locktype = 'relation' AND l.relation < 16384 AND l.mode = 'AccessExclusiveLock'""";
 
@@ -47,6 +47,7 @@ final class CatalogGuard {
     private final Commands commands;
     private final ServerFiles files;
     private final Ticker ticker;
+    private final CatalogWork work;
     private final Map<String, List<String>> problems = new TreeMap<>();
     private String fingerprint = "";
     private Deadline roundDue;
@@ -57,7 +58,8 @@ final class CatalogGuard {
     /** Null until Convergence has run with the present role and settings: a rotated password must not be set back. */
     private volatile @Nullable ServerSettings applied;
 
-    CatalogGuard(Home home, Sql sql, Commands commands, ServerFiles files, Ticker ticker) {
+    CatalogGuard(Home home, Sql sql, Commands commands, ServerFiles files, Ticker ticker, CatalogWork work) {
+        this.work = work;
         this.home = home;
         this.sql = sql;
         this.commands = commands;
@@ -73,6 +75,11 @@ final class CatalogGuard {
 
     void resume(ServerSettings settings) {
         applied = settings;
+    }
+
+    /** Whether {@link Convergence} has run with these settings, and is not running. */
+    boolean isResumed(ServerSettings settings) {
+        return settings.equals(applied);
     }
 
     /** What is wrong after this check. A server that does not answer changes nothing. */
@@ -204,7 +211,7 @@ final class CatalogGuard {
     }
 
     /** A backend that waited for a user's lock would keep its connection slot after the timeout. */
-    private static <T> Sql.Answer<T> ask(Sql session, Sql.Question<T> question) {
+    static <T> Sql.Answer<T> ask(Sql session, Sql.Question<T> question) {
         return session.ask(TIMEOUT, connection -> {
             Sql.values(connection, "SET lock_timeout = 200");
             try {
@@ -231,7 +238,9 @@ final class CatalogGuard {
                     LOG.warn("restoring what Matriarch needs: {}", shown);
                     // Users' event triggers must not hold up this session.
                     Sql.values(connection, "SET session_replication_role = replica");
-                    var failures = SqlStep.execute(connection, steps);
+                    var done = new ArrayList<SqlStep>();
+                    var failures = SqlStep.execute(connection, steps, done::add);
+                    work.repaired(done);
                     Sql.values(connection, "RESET session_replication_role");
                     return failures.stream()
                             .map(failure -> "cannot repair " + failure.sentence())

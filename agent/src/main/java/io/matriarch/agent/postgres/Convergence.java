@@ -22,19 +22,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Brings slots, roles and databases to what is declared. Doing it twice changes nothing. */
+/**
+ * Keeps slots and Matriarch's own roles in order, and plans the steps to the declared roles and databases, which only a {@link CatalogPass} takes.
+ * Doing it twice changes nothing.
+ */
 final class Convergence {
 
     static final Duration PATIENCE = Duration.ofMinutes(5);
     /** From which all others are made. */
     static final DatabaseName MAINTENANCE = new DatabaseName("postgres");
-
-    /** Extensions without a declared schema go where every role finds them, whatever the database has for its own sessions. */
-    private static final SqlStep PUBLIC_FIRST = new SqlStep(
-            "search_path",
-            "SELECT pg_catalog.set_config('search_path', 'public, ' || pg_catalog.current_setting('search_path'), false)");
-
-    private static final SqlStep AS_ITS_SESSIONS = new SqlStep("search_path", "RESET search_path");
 
     /** A standby may be told to lead at any moment, which waits for this. */
     private static final Duration PATIENCE_OF_STANDBY = Duration.ofSeconds(1);
@@ -52,15 +48,33 @@ final class Convergence {
         this.connections = connections;
     }
 
-    /** Of a primary: slots, roles and databases. */
-    Outcome ofPrimary(ServerSettings settings) {
-        return outcome(settings, maintenance.ask(PATIENCE, connection -> converge(connection, settings)), true);
+    /** Of a primary: slots, Matriarch's own roles, and the order that it holds, if any. */
+    Outcome ofPrimary(ServerSettings settings, CatalogWork work) {
+        var done = new ArrayList<SqlStep>();
+        // Standbys wait for these.
+        var answer = maintenance.ask(PATIENCE, connection -> {
+            List<Shortfall> failures = new ArrayList<>(slots(connection, settings, true));
+            failures.addAll(SqlStep.execute(connection, forReplicator(connection, settings), done::add));
+            return failures;
+        });
+        if (!(answer instanceof Sql.Answer.Value<List<Shortfall>>(var failed))) {
+            return outcome(answer, true);
+        }
+        var failures = new ArrayList<>(failed);
+        failures.addAll(work.carryOut(maintenance, connections, settings));
+        var exporter = maintenance.ask(
+                PATIENCE, connection -> SqlStep.execute(connection, forExporter(connection, settings), done::add));
+        work.converged(settings, done);
+        if (!(exporter instanceof Sql.Answer.Value<List<Shortfall>>(var more))) {
+            return outcome(exporter, true);
+        }
+        more.stream().filter(failure -> !failures.contains(failure)).forEach(failures::add);
+        return outcome(new Sql.Answer.Value<List<Shortfall>>(failures), true);
     }
 
     /** Of a standby: slots. All else comes with the WAL. */
     Outcome ofStandby(ServerSettings settings) {
-        var answer = maintenance.ask(PATIENCE_OF_STANDBY, connection -> slots(connection, settings, false));
-        return outcome(settings, answer, false);
+        return outcome(maintenance.ask(PATIENCE_OF_STANDBY, connection -> slots(connection, settings, false)), false);
     }
 
     /** What could not be made; empty when nobody can tell. */
@@ -68,15 +82,9 @@ final class Convergence {
         return shortfalls;
     }
 
-    private Outcome outcome(ServerSettings settings, Sql.Answer<List<Shortfall>> answer, boolean databases) {
+    private Outcome outcome(Sql.Answer<List<Shortfall>> answer, boolean databases) {
         return switch (answer) {
-            case Sql.Answer.Value<List<Shortfall>>(var failed) -> {
-                var failures = new ArrayList<Shortfall>(failed);
-                if (databases) {
-                    settings.cluster().databases().forEach(spec -> failures.addAll(database(spec, settings)));
-                    failures.addAll(new Dropping(maintenance, connections)
-                            .of(settings.cluster().inside().farewells()));
-                }
+            case Sql.Answer.Value<List<Shortfall>>(var failures) -> {
                 shortfalls = Optional.of(failures);
                 yield failures.isEmpty()
                         ? new Outcome.Done()
@@ -99,13 +107,6 @@ final class Convergence {
         return SqlStep.execute(connection, forSlots(connection, settings, primary));
     }
 
-    private static List<Shortfall> converge(Connection connection, ServerSettings settings) throws SQLException {
-        // Standbys wait for these.
-        var failures = new ArrayList<Shortfall>(SqlStep.execute(connection, forMembers(connection, settings)));
-        failures.addAll(SqlStep.execute(connection, forRoles(connection, settings)));
-        return failures;
-    }
-
     static List<SqlStep> forSlots(Connection connection, ServerSettings settings, boolean primary) throws SQLException {
         return SlotConvergence.plan(connection, settings, primary);
     }
@@ -113,6 +114,12 @@ final class Convergence {
     /** What members of a primary need to stream and to rewind: slots and the replication role. */
     static List<SqlStep> forMembers(Connection connection, ServerSettings settings) throws SQLException {
         var steps = new ArrayList<>(forSlots(connection, settings, true));
+        steps.addAll(forReplicator(connection, settings));
+        return steps;
+    }
+
+    private static List<SqlStep> forReplicator(Connection connection, ServerSettings settings) throws SQLException {
+        var steps = new ArrayList<SqlStep>();
         var replicator = settings.cluster().inside().replicationRole();
         var roles = RoleConvergence.read(connection);
         // The primary that was to set it may have failed first.
@@ -125,6 +132,20 @@ final class Convergence {
                 settings.replicationPassword(),
                 major(connection)));
         return steps;
+    }
+
+    /** A rotation waits for its password. {@link CatalogGuard} creates the pooler's role and function. */
+    private static List<SqlStep> forExporter(Connection connection, ServerSettings settings) throws SQLException {
+        var cluster = settings.cluster();
+        if (cluster.around().metrics().isEmpty()) {
+            return List.of();
+        }
+        return RoleConvergence.plan(
+                List.of(cluster.role(MetricsSpec.ROLE.name()).orElse(MetricsSpec.ROLE)),
+                List.of(),
+                RoleConvergence.read(connection),
+                settings.rolePasswords(),
+                major(connection));
     }
 
     /** The steps to the declared roles. */
@@ -169,44 +190,8 @@ final class Convergence {
                 .toList();
     }
 
-    /** Made and filled before the next one, whose template it may be. */
-    private List<Shortfall> database(DatabaseSpec spec, ServerSettings settings) {
-        var cluster = settings.cluster();
-        var answer = maintenance.ask(PATIENCE, connection -> make(spec, cluster, connection));
-        if (!(answer instanceof Sql.Answer.Value<Made>(var made))) {
-            return List.of(new Shortfall("database " + spec.name() + ": " + answer.problem()));
-        }
-        var failures = new ArrayList<>(made.failures());
-        if (made.open()) {
-            var baseline = Optional.ofNullable(settings.baselines().get(spec.name()))
-                    .filter(_ -> made.lacksBaseline())
-                    .map(sql -> DatabaseConvergence.planBaseline(spec, sql))
-                    .orElse(List.of());
-            failures.addAll(fill(spec, cluster, baseline));
-            failures.addAll(maintain(spec, DatabaseConvergence.planClosing(spec)));
-        }
-        return failures;
-    }
-
-    /** @param open whether one gets in to fill it */
-    private record Made(List<Shortfall> failures, boolean open, boolean lacksBaseline) {}
-
-    private static Made make(DatabaseSpec spec, ClusterSettings cluster, Connection connection) throws SQLException {
-        var present = DatabaseConvergence.read(connection);
-        return new Made(
-                SqlStep.execute(connection, forDatabase(connection, spec, present, cluster)),
-                DatabaseConvergence.isOpen(spec, present),
-                DatabaseConvergence.lacksBaseline(spec, present));
-    }
-
     private static int major(Connection connection) throws SQLException {
         return connection.getMetaData().getDatabaseMajorVersion();
-    }
-
-    private List<Shortfall> maintain(DatabaseSpec spec, List<SqlStep> steps) {
-        var answer = maintenance.ask(PATIENCE, connection -> SqlStep.execute(connection, steps));
-        return answer.toOptional()
-                .orElseGet(() -> List.of(new Shortfall("database " + spec.name() + ": " + answer.problem())));
     }
 
     /** Members, which rewind, exporters, and a pooler that asks for passwords. */
@@ -217,21 +202,6 @@ final class Convergence {
                         Optional.ofNullable(cluster.askers().get(database)).stream())
                 .flatMap(guests -> guests)
                 .toList();
-    }
-
-    private List<Shortfall> fill(DatabaseSpec spec, ClusterSettings cluster, List<SqlStep> baseline) {
-        try (var sql = connections.apply(spec.name())) {
-            var answer = sql.ask(PATIENCE, connection -> {
-                var failures = new ArrayList<>(SqlStep.execute(connection, List.of(PUBLIC_FIRST)));
-                failures.addAll(SqlStep.execute(connection, inside(connection, spec, cluster)));
-                failures.addAll(SqlStep.execute(connection, List.of(AS_ITS_SESSIONS)));
-                failures.addAll(SqlStep.execute(connection, baseline));
-                return failures;
-            });
-            return answer.toOptional()
-                    .orElseGet(() -> new ArrayList<>(
-                            List.of(new Shortfall("database " + spec.name() + ": " + answer.problem()))));
-        }
     }
 
     /** Who is expected to make something in a database: its owner, the superuser, and whoever may create wherever he likes. */

@@ -158,16 +158,9 @@ final class DatabaseConvergence {
         return steps;
     }
 
-    /** Whether one gets in to fill it once {@link #plan} is done. */
-    static boolean isOpen(DatabaseSpec spec, Map<DatabaseName, Present> present) {
-        var existing = present.get(spec.name());
-        return existing == null || existing.open() || spec.more().open().orElse(false);
-    }
-
-    /** Whether it lacks the SQL that it begins with once {@link #plan} is done, if it has any. */
-    static boolean lacksBaseline(DatabaseSpec spec, Map<DatabaseName, Present> present) {
-        var existing = present.get(spec.name());
-        return existing == null || existing.settings().containsKey(LACKING);
+    /** Whether it still lacks the SQL that it begins with. */
+    static boolean lacksBaseline(Present database) {
+        return database.settings().containsKey(LACKING);
     }
 
     /**
@@ -223,7 +216,7 @@ final class DatabaseConvergence {
 
     /** What is done inside the database. */
     static List<SqlStep> planInside(DatabaseSpec spec, Inside present) {
-        var steps = new ArrayList<>(planDrops(spec, present));
+        var steps = new ArrayList<SqlStep>();
         for (var schema : lacking(spec.schemas(), present.schemas().keySet())) {
             steps.add(new SqlStep(
                     "schema " + spec.name() + "." + schema,
@@ -254,8 +247,8 @@ final class DatabaseConvergence {
         return steps;
     }
 
-    /** Without CASCADE: what depends on them may be what somebody needs. The last ones may depend on those before. */
-    private static List<SqlStep> planDrops(DatabaseSpec spec, Inside present) {
+    /** What a new database is not to keep of its template. Without CASCADE; the last extensions may depend on those before. */
+    static List<SqlStep> planDrops(DatabaseSpec spec, Inside present) {
         var steps = new ArrayList<SqlStep>();
         var absent = spec.more().absent().orElse(Absent.NONE);
         for (var extension : absent.extensions().reversed()) {

@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.runtime.Deadline;
 import java.sql.Connection;
@@ -13,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** What somebody has changed by hand inside a primary: the steps that {@link Convergence} would take, none of which is taken. */
+/** What somebody has changed by hand inside a primary: the steps that an {@code apply} would take, none of which is taken. */
 final class Drift {
 
     private final Function<DatabaseName, Sql> connections;
@@ -29,22 +31,85 @@ final class Drift {
         this.known = known;
     }
 
-    DriftReport by(Deadline deadline) {
-        var outside = look(Convergence.MAINTENANCE, deadline, this::outside);
-        var problem = outside instanceof Sql.Answer.Value<List<DatabaseSpec>>(var databases)
+    /** The differences for a plan, and those of {@code drops} that exist. */
+    DriftReport by(Deadline deadline, List<CatalogObject> drops) {
+        var found = drops.isEmpty() ? Optional.<List<CatalogObject>>empty() : find(drops, deadline);
+        var problem = compare(deadline, true);
+        return new DriftReport(
+                sentences(),
+                drops.isEmpty() || found.isPresent()
+                        ? problem
+                        : problem.or(() -> Optional.of("the objects to drop could not be looked up")),
+                found);
+    }
+
+    /** The users' objects that differ, by name, including those that exist although they are declared absent. */
+    List<String> objects(Deadline deadline) {
+        compare(deadline, false);
+        var absent = CatalogObject.absentIn(settings.cluster());
+        var unwanted = absent.isEmpty() ? List.<CatalogObject>of() : find(absent, deadline).orElse(List.of());
+        return Stream.concat(
+                        steps.stream().map(SqlStep::object).distinct(),
+                        unwanted.stream().map(object -> object.withoutOid().describe() + " (declared absent)"))
+                .toList();
+    }
+
+    /** Returns why not everything could be compared. */
+    private Optional<String> compare(Deadline deadline, boolean withMembers) {
+        var outside = look(Convergence.MAINTENANCE, deadline, connection -> outside(connection, withMembers));
+        return outside instanceof Sql.Answer.Value<List<DatabaseSpec>>(var databases)
                 ? databases.stream()
                         .flatMap(spec -> inside(spec, deadline).stream())
                         .findFirst()
                 : Optional.of(outside.problem());
-        return new DriftReport(sentences(), problem);
+    }
+
+    /** Empty unless a primary has answered for all of them. Nothing is found in a database that is missing or closed. */
+    private Optional<List<CatalogObject>> find(List<CatalogObject> wanted, Deadline deadline) {
+        var databases = look(
+                        Convergence.MAINTENANCE,
+                        deadline,
+                        connection -> Promoting.acceptsWrites(connection)
+                                ? Sql.values(connection, "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
+                                : List.<String>of())
+                .toOptional()
+                .orElse(List.of());
+        if (databases.isEmpty()) {
+            return Optional.empty();
+        }
+        var found = new ArrayList<CatalogObject>();
+        var byDatabase = wanted.stream()
+                .filter(object -> object.database()
+                        .map(name -> databases.contains(name.value()))
+                        .orElse(true))
+                .collect(Collectors.groupingBy(
+                        object -> object.database().orElse(Convergence.MAINTENANCE),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        for (var group : byDatabase.entrySet()) {
+            var answer = look(group.getKey(), deadline, connection -> {
+                var some = new ArrayList<CatalogObject>();
+                for (var object : group.getValue()) {
+                    Dropping.find(connection, object).ifPresent(some::add);
+                }
+                return some;
+            });
+            if (answer.toOptional().isEmpty()) {
+                return Optional.empty();
+            }
+            found.addAll(answer.toOptional().get());
+        }
+        return Optional.of(found);
     }
 
     /** Returns the databases that can be looked into; none on a standby, whose contents are those of its primary. */
-    private List<DatabaseSpec> outside(Connection connection) throws SQLException {
+    private List<DatabaseSpec> outside(Connection connection, boolean withMembers) throws SQLException {
         if (!Promoting.acceptsWrites(connection)) {
             return List.of();
         }
-        steps.addAll(Convergence.forMembers(connection, settings));
+        if (withMembers) {
+            steps.addAll(Convergence.forMembers(connection, settings));
+        }
         steps.addAll(Convergence.forRoles(connection, settings));
         var present = DatabaseConvergence.read(connection);
         var there = new ArrayList<DatabaseSpec>();

@@ -2,23 +2,17 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.Farewell;
-import io.matriarch.protocol.spec.Farewell.Kind;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Drops what is declared to be absent, each once. That it was done is written into the database itself, as a setting of the maintenance
- * database: it follows a failover and a restored backup, so that nobody drops a second time what was made anew.
- */
+/** Drops an object only if it has both the name and the OID that the order gives, so a second attempt cannot reach a successor. */
 final class Dropping {
-
-    private static final String DONE = "matriarch.dropped";
 
     private final Sql maintenance;
     private final Function<DatabaseName, Sql> connections;
@@ -28,78 +22,83 @@ final class Dropping {
         this.connections = connections;
     }
 
-    /** Returns what failed. */
-    List<Shortfall> of(List<Farewell> declared) {
-        if (declared.isEmpty()) {
-            return List.of();
-        }
-        var answer = maintenance.ask(Convergence.PATIENCE, Dropping::done);
-        if (!(answer instanceof Sql.Answer.Value<List<String>>(var before))) {
-            return List.of(new Shortfall("roles and databases to drop: " + answer.problem()));
-        }
-        // What is not declared any more may be declared anew one day, under another date.
-        var done = new TreeSet<String>();
-        declared.stream().map(Dropping::mark).filter(before::contains).forEach(done::add);
-        var failures = new ArrayList<Shortfall>();
-        for (var farewell : declared) {
-            if (!done.contains(mark(farewell))) {
-                var failed = drop(farewell);
-                if (failed.isEmpty()) {
-                    done.add(mark(farewell));
-                    failed = inMaintenance(List.of(new SqlStep(
-                            "the drop record of " + farewell.name(),
-                            "ALTER DATABASE postgres SET " + DONE + " TO "
-                                    + Quoting.literal(String.join("\n", done)))));
-                }
-                failures.addAll(failed);
-            }
-        }
-        return failures;
+    sealed interface Result {
+
+        /** Dropped now, or before: by a primary that could not report it, or by hand. */
+        record Gone() implements Result {}
+
+        record Renamed() implements Result {}
+
+        record Failed(List<Shortfall> why) implements Result {}
     }
 
-    private static String mark(Farewell farewell) {
-        return farewell.kind() + " " + farewell.name()
-                + farewell.since().map(since -> " " + since).orElse("");
+    /** The object of that name, with its OID. The connection is to its database. */
+    static Optional<CatalogObject> find(Connection connection, CatalogObject declared) throws SQLException {
+        var query = "SELECT oid FROM (%s) o WHERE name = %s"
+                .formatted(catalog(declared), Quoting.literal(declared.name()));
+        return Sql.values(connection, query).stream().findFirst().map(oid -> declared.withOid(Long.parseLong(oid)));
     }
 
-    private static List<String> done(Connection connection) throws SQLException {
-        try (var statement = connection.createStatement();
-                var row = statement.executeQuery("""
-                        SELECT s.setconfig FROM pg_catalog.pg_db_role_setting s
-                        JOIN pg_catalog.pg_database d ON d.oid = s.setdatabase AND s.setrole = 0
-                        WHERE d.datname = 'postgres'
-                        """)) {
-            return row.next()
-                    ? SessionSettings.of(row.getArray(1))
-                            .getOrDefault(DONE, "")
-                            .lines()
-                            .toList()
-                    : List.of();
-        }
+    private static List<String> presentName(Connection connection, CatalogObject object) throws SQLException {
+        return Sql.values(
+                connection,
+                "SELECT name FROM (%s) o WHERE oid::bigint = %s"
+                        .formatted(catalog(object), object.oid().orElseThrow()));
     }
 
-    private List<Shortfall> drop(Farewell farewell) {
-        var object = (farewell.kind() == Kind.DATABASE ? "database " : "role ") + farewell.name();
-        var name = Quoting.identifier(farewell.name());
-        return switch (farewell.kind()) {
-            case DATABASE ->
-                inMaintenance(List.of(
-                        new SqlStep(object, "DO " + Quoting.literal(noTemplate(name))),
-                        new SqlStep(object, "DROP DATABASE IF EXISTS " + name + " WITH (FORCE)")));
-            case ROLE -> {
-                var answer =
-                        maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, farewell.name()));
-                if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
-                    yield List.of(new Shortfall(object + ": " + answer.problem()));
-                }
-                var failures = new ArrayList<Shortfall>();
-                databases.forEach(database -> failures.addAll(disown(object, name, database)));
-                if (failures.isEmpty()) {
-                    failures.addAll(inMaintenance(List.of(new SqlStep(object, "DROP ROLE IF EXISTS " + name))));
-                }
-                yield failures;
-            }
+    private static String catalog(CatalogObject object) {
+        return switch (object.kind()) {
+            case EXTENSION -> "SELECT oid, extname AS name FROM pg_catalog.pg_extension";
+            case SCHEMA -> "SELECT oid, nspname AS name FROM pg_catalog.pg_namespace";
+            case DATABASE -> "SELECT oid, datname AS name FROM pg_catalog.pg_database";
+            case ROLE -> "SELECT oid, rolname AS name FROM pg_catalog.pg_roles";
         };
+    }
+
+    Result drop(CatalogObject object) {
+        if (object.database().isEmpty()) {
+            return drop(object, maintenance);
+        }
+        try (var sql = connections.apply(object.database().get())) {
+            return drop(object, sql);
+        }
+    }
+
+    private Result drop(CatalogObject target, Sql session) {
+        var object = target.withoutOid().describe();
+        var answer = session.ask(Convergence.PATIENCE, connection -> presentName(connection, target));
+        if (!(answer instanceof Sql.Answer.Value<List<String>>(var names))) {
+            return new Result.Failed(List.of(new Shortfall(object + ": " + answer.problem())));
+        }
+        if (!names.contains(target.name())) {
+            return names.isEmpty() ? new Result.Gone() : new Result.Renamed();
+        }
+        var name = Quoting.identifier(target.name());
+        var failures =
+                switch (target.kind()) {
+                    // Without CASCADE: the plan has not named what depends on them.
+                    case EXTENSION -> execute(session, object, "DROP EXTENSION " + name);
+                    case SCHEMA -> execute(session, object, "DROP SCHEMA " + name);
+                    case DATABASE ->
+                        execute(
+                                session,
+                                object,
+                                "DO " + Quoting.literal(noTemplate(name)),
+                                "DROP DATABASE " + name + " WITH (FORCE)");
+                    case ROLE -> dropRole(object, target.name());
+                };
+        return failures.isEmpty() ? new Result.Gone() : new Result.Failed(failures);
+    }
+
+    private List<Shortfall> dropRole(String object, String role) {
+        var answer = maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, role));
+        if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
+            return List.of(new Shortfall(object + ": " + answer.problem()));
+        }
+        var name = Quoting.identifier(role);
+        var failures = new ArrayList<Shortfall>();
+        databases.forEach(database -> failures.addAll(disown(object, name, database)));
+        return failures.isEmpty() ? execute(maintenance, object, "DROP ROLE " + name) : failures;
     }
 
     /** PostgreSQL drops no template. */
@@ -132,26 +131,18 @@ final class Dropping {
         }
     }
 
-    /** What it owns goes to the superuser; what was granted to it is revoked. */
+    /** What it owns goes to the superuser; what was granted to it is revoked. One transaction, or DROP OWNED could drop its tables. */
     private List<Shortfall> disown(String object, String name, DatabaseName database) {
+        var body = "BEGIN REASSIGN OWNED BY %1$s TO %2$s; DROP OWNED BY %1$s; END"
+                .formatted(name, Configuration.SUPERUSER);
         try (var sql = connections.apply(database)) {
-            var answer = sql.ask(
-                    Convergence.PATIENCE,
-                    connection -> SqlStep.execute(
-                            connection,
-                            List.of(
-                                    new SqlStep(object, "REASSIGN OWNED BY " + name + " TO " + Configuration.SUPERUSER),
-                                    new SqlStep(object, "DROP OWNED BY " + name))));
-            return answer.toOptional()
-                    .orElseGet(() -> List.of(new Shortfall(object + " in " + database + ": " + answer.problem())));
+            return execute(sql, object, "DO " + Quoting.literal(body));
         }
     }
 
-    private List<Shortfall> inMaintenance(List<SqlStep> steps) {
-        var answer = maintenance.ask(Convergence.PATIENCE, connection -> SqlStep.execute(connection, steps));
-        return answer.toOptional()
-                .orElseGet(() -> List.of(
-                        new Shortfall(steps.stream().map(SqlStep::object).collect(Collectors.joining(", ")) + ": "
-                                + answer.problem())));
+    private static List<Shortfall> execute(Sql session, String object, String... statements) {
+        var steps = Stream.of(statements).map(sql -> new SqlStep(object, sql)).toList();
+        var answer = session.ask(Convergence.PATIENCE, connection -> SqlStep.execute(connection, steps));
+        return answer.toOptional().orElseGet(() -> List.of(new Shortfall(object + ": " + answer.problem())));
     }
 }

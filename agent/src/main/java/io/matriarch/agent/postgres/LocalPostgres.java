@@ -16,6 +16,7 @@ import io.matriarch.protocol.agent.ContentsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.Epoch;
@@ -23,6 +24,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
@@ -82,6 +84,8 @@ public final class LocalPostgres implements PostgresServer {
     private final InstalledVersion installed;
     private final ExtensionSupply extensions;
     private final CatalogGuard guard;
+    private final CatalogWork catalog;
+    private final DriftWatch differences;
     private final Mounts mounts;
     private final DependencyWatch watch = new DependencyWatch();
     private volatile ServerSettings settings;
@@ -122,7 +126,9 @@ public final class LocalPostgres implements PostgresServer {
         quarantineDue = waiting.deadline(Duration.ZERO);
         var commands = new Commands(account, home.directory());
         working = new Sql(() -> superuser(), ticker);
-        guard = new CatalogGuard(home, working, commands, files, ticker);
+        catalog = new CatalogWork(clock);
+        differences = new DriftWatch(working, this::insideOf, ticker);
+        guard = new CatalogGuard(home, working, commands, files, ticker, catalog);
         mounts = new Mounts(home, files);
         rewind = new Rewind(commands, files, home.data());
         inspection = new DataInspection(home.data(), commands, rewind, this::programs);
@@ -197,9 +203,16 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     List<String> checkCatalog() {
-        return activity == null && postmaster.running().isPresent()
-                ? guard.check(settings, !installation.isStandby(), !handsOff)
-                : List.of();
+        if (activity != null || postmaster.running().isEmpty()) {
+            return List.of();
+        }
+        var current = settings;
+        var isPrimary = !installation.isStandby();
+        var problems = guard.check(current, isPrimary, !handsOff);
+        if (isPrimary && guard.isResumed(current)) {
+            differences.check(current);
+        }
+        return problems;
     }
 
     List<String> checkLayout() {
@@ -234,7 +247,12 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome initialize(Consumer<Progress> progress) {
-        return during(ServerState.INITIALIZING, programs -> provisioning.initialize(settings, programs, progress));
+        var outcome =
+                during(ServerState.INITIALIZING, programs -> provisioning.initialize(settings, programs, progress));
+        if (outcome instanceof Outcome.Done) {
+            catalog.built(settings);
+        }
+        return outcome;
     }
 
     @Override
@@ -261,6 +279,8 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     private void wasReplaced() throws IOException {
+        catalog.forget();
+        differences.reset();
         slots.forget();
         rewind.forget();
         wal.wasReplaced();
@@ -384,6 +404,8 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome promote(Duration patience) {
         contents = null; // a standby was brought to what is declared without its roles and databases
+        catalog.forget();
+        differences.reset();
         guard.suspend();
         return new Promoting(home.data(), files, installation, postmaster, processes, working, waiting)
                 .within(patience);
@@ -494,7 +516,9 @@ public final class LocalPostgres implements PostgresServer {
                     complete,
                     settings.cluster().majorVersion(),
                     Optional.ofNullable(contents)
-                            .map(made -> report.mayBeWritable() ? made : confirmingPasswords(made)),
+                            .map(made -> report.mayBeWritable()
+                                    ? made.with(catalog.report(differences.differences()))
+                                    : confirmingPasswords(made)),
                     installation.alterations()));
         }
         if (postmaster.running().isEmpty()) {
@@ -588,11 +612,20 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome converge() {
+        var before = catalog.report(List.of());
         try {
             return applyDeclarations();
         } finally {
+            if (!catalog.report(List.of()).equals(before)) {
+                differences.reset();
+            }
             guard.resume(settings);
         }
+    }
+
+    @Override
+    public void order(ToAgent.ChangeCatalog order) {
+        catalog.order(order);
     }
 
     private Outcome applyDeclarations() {
@@ -613,7 +646,7 @@ public final class LocalPostgres implements PostgresServer {
             return new Outcome.Failed(primary.problem());
         }
         var convergence = new Convergence(working, this::insideOf);
-        var inside = writes ? convergence.ofPrimary(settings) : convergence.ofStandby(settings);
+        var inside = writes ? convergence.ofPrimary(settings, catalog) : convergence.ofStandby(settings);
         // The databases of a standby are those of its primary.
         var shortfalls = writes ? convergence.shortfalls() : Optional.of(List.<Shortfall>of());
         shortfalls
@@ -638,10 +671,15 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public DriftReport drift(Duration patience) {
+        return drift(patience, List.of());
+    }
+
+    @Override
+    public DriftReport drift(Duration patience, List<CatalogObject> drops) {
         var made = contents;
         return made == null
                 ? DriftReport.unknown("roles and databases are being applied")
-                : new Drift(this::insideOf, settings, made.shortfalls()).by(Deadline.in(patience, ticker));
+                : new Drift(this::insideOf, settings, made.shortfalls()).by(Deadline.in(patience, ticker), drops);
     }
 
     private Sql insideOf(DatabaseName database) {

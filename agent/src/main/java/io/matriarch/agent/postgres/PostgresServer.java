@@ -3,6 +3,7 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -11,6 +12,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -156,13 +158,21 @@ public interface PostgresServer extends AutoCloseable {
     Optional<Lsn> endOfWal();
 
     /**
-     * Physical slots for these members, others of ours dropped; those of a standby keep no WAL before they are used. On a primary
-     * declared roles and databases are created or altered, too.
+     * Physical slots for these members, others of ours dropped; those of a standby keep no WAL before they are used. A primary
+     * also puts Matriarch's own roles in order. It changes users' roles and databases only right after initdb, or under an {@link #order}.
      */
     Outcome converge();
 
+    /** Gives a primary the order that its next {@link #converge} carries out. Does not block. */
+    default void order(ToAgent.ChangeCatalog order) {}
+
     /** What of that somebody has changed by hand on a primary since; changes nothing. */
     DriftReport drift(Duration patience);
+
+    /** The same, with the OIDs of those of {@code drops} that exist. */
+    default DriftReport drift(Duration patience, List<CatalogObject> drops) {
+        return drift(patience);
+    }
 
     /**
      * Puts what {@link Backups#restore} has made under this operation in the place of a stopped server's data directory, which is kept

@@ -157,6 +157,15 @@ final class RoleConvergence {
         return isPasswordOf(present.get(name), password) ? List.of() : List.of(setPassword(name, password));
     }
 
+    /** Only the passwords, and only of roles that exist. */
+    static List<SqlStep> planPasswords(Map<RoleName, Present> present, SortedMap<RoleName, Secret> passwords) {
+        return passwords.entrySet().stream()
+                .filter(role -> present.containsKey(role.getKey()) && !OWN.contains(role.getKey()))
+                .filter(role -> !isPasswordOf(present.get(role.getKey()), role.getValue()))
+                .map(role -> setPassword(role.getKey(), role.getValue()))
+                .toList();
+    }
+
     private static SqlStep setPassword(RoleName role, Secret password) {
         return new SqlStep(
                 "role " + role,

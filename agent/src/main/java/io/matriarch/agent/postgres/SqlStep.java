@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A statement of a plan, and what it is for.
@@ -36,11 +37,18 @@ record SqlStep(String object, String statement) {
 
     /** Executes all; what fails does not keep the rest from being done. Returns what failed. */
     static List<Shortfall> execute(Connection connection, List<SqlStep> steps) throws SQLException {
+        return execute(connection, steps, _ -> {});
+    }
+
+    /** The same, telling {@code done} of each that has succeeded. */
+    static List<Shortfall> execute(Connection connection, List<SqlStep> steps, Consumer<SqlStep> done)
+            throws SQLException {
         var failures = new ArrayList<Shortfall>();
         for (var step : steps) {
             try (var statement = connection.createStatement()) {
                 statement.setEscapeProcessing(false);
                 statement.execute(step.statement());
+                done.accept(step);
             } catch (SQLException e) {
                 if (connection.isClosed()) {
                     throw e;

@@ -10,10 +10,13 @@ import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -31,6 +34,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +79,23 @@ final class Herd implements AutoCloseable {
         /** Another adapter of the same server, as after a restart of the agent. */
         LocalPostgres afterAgentRestart() {
             return Herd.server(home, settings);
+        }
+
+        /** What an {@code apply} does, once the server has been reconfigured to {@code declared}. */
+        Outcome apply(ClusterSettings declared, List<CatalogObject> drops) {
+            var order = CatalogOrder.opened(Instant.now(), CatalogOrder.Cause.APPLY, drops);
+            server.order(new ToAgent.ChangeCatalog(order, declared.contentsMark()));
+            return server.converge();
+        }
+
+        /** The same with the settings that it was created with. */
+        Outcome apply() {
+            return apply(settings.cluster(), List.of());
+        }
+
+        /** What a plan finds of the objects that {@code declared} has as absent. */
+        List<CatalogObject> drops(ClusterSettings declared) {
+            return server.drift(LIMIT, CatalogObject.absentIn(declared)).drops().orElse(List.of());
         }
 
         Connection connect(String database, String user, String password) throws SQLException {

@@ -15,8 +15,10 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.util.List;
 import java.util.Optional;
 
 /** What orchestrators send to cluster actors on one another, and the answers, as JSON. All run the same version. */
@@ -78,7 +80,9 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                         case ClusterActor.GetView m ->
                             json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
                         case ClusterActor.FindDrift m ->
-                            json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
+                            json.createObjectNode()
+                                    .put("replyTo", refs.toSerializationFormat(m.replyTo()))
+                                    .set("drops", json.valueToTree(m.drops()));
                         case ClusterActor.ReadCatalog m ->
                             json.createObjectNode()
                                     .put("replyTo", refs.toSerializationFormat(m.replyTo()))
@@ -101,7 +105,13 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                     yield new ClusterActor.Execute(wrapped.command(), wrapped.by(), replyTo(tree));
                 }
                 case GET_VIEW -> new ClusterActor.GetView(replyTo(json.readTree(bytes)));
-                case FIND_DRIFT -> new ClusterActor.FindDrift(replyTo(json.readTree(bytes)));
+                case FIND_DRIFT -> {
+                    var tree = json.readTree(bytes);
+                    var drops = tree.has("drops")
+                            ? List.of(json.treeToValue(tree.get("drops"), CatalogObject[].class))
+                            : List.<CatalogObject>of();
+                    yield new ClusterActor.FindDrift(drops, replyTo(tree));
+                }
                 case READ_CATALOG -> {
                     var tree = json.readTree(bytes);
                     yield new ClusterActor.ReadCatalog(

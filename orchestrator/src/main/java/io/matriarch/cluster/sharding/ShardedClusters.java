@@ -20,6 +20,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,8 +122,13 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<DriftReport> drift(ClusterName cluster) {
+        return drift(cluster, List.of());
+    }
+
+    @Override
+    public CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
         return entity(cluster)
-                .ask(ClusterActor.FindDrift::new, DRIFT_PATIENCE)
+                .<DriftReport>ask(replyTo -> new ClusterActor.FindDrift(drops, replyTo), DRIFT_PATIENCE)
                 .exceptionally(_ -> DriftReport.unknown("the request timed out"));
     }
 

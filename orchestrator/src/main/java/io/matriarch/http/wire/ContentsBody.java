@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.protocol.agent.ContentsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
 import java.util.ArrayList;
@@ -37,8 +38,11 @@ public record ContentsBody(@Is(InstanceId.class) List<String> pending, List<Shor
         var pending = new ArrayList<String>();
         for (var instance : view.state().instances().keySet()) {
             var parameters = Objects.requireNonNullElse(view.parameters().get(instance), ParameterReport.NONE);
+            var awaitsOrder = view.state().isLedBy(instance)
+                    && CatalogState.of(view.state()).awaitsPrimary();
             var contents = parameters
                     .contents()
+                    .filter(_ -> !awaitsOrder)
                     .filter(report -> report.isOf(view.state().settingsOf(instance)));
             contents.ifPresent(report -> shortfalls.addAll(of(instance, report)));
             parameters

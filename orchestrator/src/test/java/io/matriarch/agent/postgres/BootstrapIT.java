@@ -169,8 +169,10 @@ class BootstrapIT {
                     "CREATE DATABASE old OWNER gone",
                     "CREATE DATABASE kept",
                     "ALTER DATABASE kept OWNER TO gone");
+            Herd.assertDone(leader.server().converge());
+            var drops = leader.drops(declared);
             try (var there = leader.connect("old", "postgres", Herd.SUPERUSER_PASSWORD.value())) {
-                Herd.assertDone(leader.server().converge());
+                Herd.assertDone(leader.apply(declared, drops));
                 assertThat(there.isValid(2))
                         .as("a session in a dropped database")
                         .isFalse();
@@ -203,7 +205,7 @@ class BootstrapIT {
 
             leader.execute("CREATE DATABASE old");
             var before = versions(leader);
-            Herd.assertDone(leader.server().converge());
+            Herd.assertDone(leader.apply(declared, drops));
             assertThat(leader.query("SELECT count(*) FROM pg_database WHERE datname = 'old'"))
                     .as("what was made anew under the name of a dropped one")
                     .isEqualTo("1");
@@ -269,7 +271,7 @@ class BootstrapIT {
                     .reconfigure(leader.settings()
                             .withCluster(Herd.withPort(
                                     declared, leader.settings().cluster().port()))));
-            assertThat(leader.server().converge())
+            assertThat(leader.apply(declared, List.of()))
                     .isInstanceOfSatisfying(
                             Outcome.Failed.class,
                             failed -> assertThat(failed.why()).contains("database shop: ERROR: its encoding is UTF8"));

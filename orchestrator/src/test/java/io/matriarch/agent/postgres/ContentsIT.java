@@ -52,7 +52,7 @@ class ContentsIT {
                 var port = leader.settings().cluster().port();
                 Herd.assertDone(
                         leader.server().reconfigure(leader.settings().withCluster(Herd.withPort(declared, port))));
-                var outcome = leader.server().converge();
+                var outcome = leader.apply(declared, List.of());
 
                 assertThat(leader.query("SELECT admin_option FROM pg_auth_members WHERE member = 'app'::regrole"))
                         .isEqualTo(declared.equals(generous) ? "t" : "f");
@@ -207,7 +207,7 @@ class ContentsIT {
                             && what.endsWith(", ALTER ROLE \"app\" PASSWORD ..."))
                     .noneMatch(what -> what.contains("SCRAM") || what.contains("hush") || what.contains("'"));
 
-            Herd.assertDone(leader.server().converge());
+            Herd.assertDone(leader.apply());
             assertThat(leader.server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
             assertThat(leader.query("SELECT rolcreaterole FROM pg_roles WHERE rolname = 'app'"))
                     .isEqualTo("f");
@@ -231,7 +231,7 @@ class ContentsIT {
                         own.backupSecrets(),
                         declared.baselines(),
                         own.former())));
-        return server.server().converge();
+        return server.apply(declared.spec().settings(), List.of());
     }
 
     private static ClusterSettings memberships(String options) {

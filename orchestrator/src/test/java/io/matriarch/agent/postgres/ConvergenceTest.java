@@ -352,17 +352,18 @@ class ConvergenceTest {
     }
 
     @Test
-    void whatIsAbsentInADatabaseIsDroppedUnlessSomethingDependsOnIt() {
+    void whatIsAbsentInANewDatabaseIsDroppedUnlessSomethingDependsOnIt() {
         var spec = database("{ name: shop, schemas: [a, { name: b, state: absent }],"
                 + " extensions: [{ name: hstore, state: absent }, { name: ltree, state: absent }] }");
         var there = new DatabaseConvergence.Inside(
                 new TreeMap<>(Map.of("b", new RoleName("postgres"))), List.of("ltree", "hstore", "plpgsql"));
-        assertThat(statements(DatabaseConvergence.planInside(spec, there)))
+        assertThat(statements(DatabaseConvergence.planDrops(spec, there)))
                 .containsExactly(
                         "DROP EXTENSION IF EXISTS \"ltree\"",
                         "DROP EXTENSION IF EXISTS \"hstore\"",
-                        "DROP SCHEMA IF EXISTS \"b\"",
-                        "CREATE SCHEMA IF NOT EXISTS \"a\"");
+                        "DROP SCHEMA IF EXISTS \"b\"");
+        assertThat(statements(DatabaseConvergence.planInside(spec, there)))
+                .containsExactly("CREATE SCHEMA IF NOT EXISTS \"a\"");
     }
 
     @Test

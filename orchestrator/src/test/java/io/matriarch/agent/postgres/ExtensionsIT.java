@@ -6,11 +6,14 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +54,9 @@ class ExtensionsIT {
                     Pause.real(),
                     InstantSource.system())) {
                 server.adopt();
+                server.order(new ToAgent.ChangeCatalog(
+                        CatalogOrder.opened(Instant.EPOCH, CatalogOrder.Cause.APPLY, List.of()),
+                        declared.contentsMark()));
                 assertThat(server.converge()).isInstanceOf(Outcome.Failed.class);
                 assertThat(server.observe(Herd.LOOK).parameters().flatMap(ParameterReport::contents))
                         .as("nobody is told that it is missing while it may come")

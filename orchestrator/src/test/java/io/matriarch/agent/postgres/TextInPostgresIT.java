@@ -292,8 +292,10 @@ final class TextInPostgresIT {
 
     /** Applies the variables, after which there must be nothing left to do. */
     private static void converge(String... variables) {
-        declare(Inventories.orders(variables));
-        Herd.assertDone(server().server().converge());
+        var declared = Inventories.orders(variables);
+        var drops = server().drops(declared.spec().settings());
+        declare(declared);
+        Herd.assertDone(server().apply(declared.spec().settings(), drops));
         assertThat(server().server().drift(Herd.LIMIT)).isEqualTo(DriftReport.NONE);
     }
 

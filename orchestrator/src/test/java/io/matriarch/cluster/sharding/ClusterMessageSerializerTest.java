@@ -17,6 +17,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.BackupType;
@@ -139,7 +140,10 @@ class ClusterMessageSerializerTest {
                         7),
                 true);
         serialization.verifySerialization(
-                new ClusterActor.FindDrift(kit.<DriftReport>createTestProbe().getRef()), true);
+                new ClusterActor.FindDrift(
+                        List.of(new CatalogObject(CatalogObject.Kind.ROLE, "old", Optional.empty(), Optional.empty())),
+                        kit.<DriftReport>createTestProbe().getRef()),
+                true);
         serialization.verifySerialization(
                 new ClusterActor.ReadCatalog(
                         instance(2), true, kit.<Catalog>createTestProbe().getRef()),

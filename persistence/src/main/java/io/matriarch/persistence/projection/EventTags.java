@@ -5,6 +5,10 @@ import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.CatalogChangeAbandoned;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.CatalogChanged;
+import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -138,6 +142,7 @@ public final class EventTags {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
                 MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
+            case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ -> ADMINISTRATION;
             case StandbySetChosen e -> MEMBERSHIP;
             case InstanceTaskStarted e -> TASK;
             case InstanceTaskCompleted e -> TASK;

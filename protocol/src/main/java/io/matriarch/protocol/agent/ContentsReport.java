@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
@@ -11,11 +12,18 @@ import java.util.Optional;
  * @param declared {@link ClusterSettings#contentsMark} of the settings that it was last brought to
  * @param shortfalls what could not be made; tried again from time to time
  * @param passwords the {@link PasswordChange#mark} of the passwords that a standby knows, or that a primary has set
+ * @param catalog of a primary; absent if it has nothing to report
  */
 public record ContentsReport(
         String declared,
         List<Shortfall> shortfalls,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> passwords) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> passwords,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogReport> catalog) {
+
+    /** Without a report of the catalog. */
+    public ContentsReport(String declared, List<Shortfall> shortfalls, Optional<String> passwords) {
+        this(declared, shortfalls, passwords, Optional.empty());
+    }
 
     /** Of a cluster whose passwords were never rotated. */
     public ContentsReport(String declared, List<Shortfall> shortfalls) {
@@ -52,6 +60,12 @@ public record ContentsReport(
 
     /** The same with that step of a password rotation taken. */
     public ContentsReport confirming(PasswordChange change) {
-        return new ContentsReport(declared, shortfalls, Optional.of(change.mark()));
+        return new ContentsReport(declared, shortfalls, Optional.of(change.mark()), catalog);
+    }
+
+    /** The same with that report of the catalog. */
+    public ContentsReport with(CatalogReport report) {
+        return new ContentsReport(
+                declared, shortfalls, passwords, Optional.of(report).filter(some -> !some.equals(CatalogReport.NONE)));
     }
 }

@@ -7,8 +7,11 @@ import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.report.ReportDeltas;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Restoration;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
@@ -29,6 +32,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.RequestReport.class, name = "request-report"),
     @JsonSubTypes.Type(value = ToAgent.Upgrade.class, name = "upgrade"),
     @JsonSubTypes.Type(value = ToAgent.FindDrift.class, name = "find-drift"),
+    @JsonSubTypes.Type(value = ToAgent.ChangeCatalog.class, name = "change-catalog"),
     @JsonSubTypes.Type(value = ToAgent.ReadCatalog.class, name = "read-catalog"),
     @JsonSubTypes.Type(value = ToAgent.Jobs.class, name = "jobs"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
@@ -116,8 +120,23 @@ public sealed interface ToAgent {
      * Look what of the inside of a leader is not as declared, and change nothing; answered by {@link FromAgent.DriftFound}.
      *
      * @param question comes back with the answer
+     * @param drops objects whose OIDs are wanted, because an inventory newly declares them absent
      */
-    record FindDrift(long question) implements ToAgent {}
+    record FindDrift(long question, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops)
+            implements ToAgent {
+
+        /** For a plan that drops nothing. */
+        public FindDrift(long question) {
+            this(question, Optional.empty());
+        }
+    }
+
+    /**
+     * Carry out the open generation of the catalog. Only the primary is told, and it does not store the order.
+     *
+     * @param declared the {@link ClusterSettings#contentsMark} of the settings that it is for
+     */
+    record ChangeCatalog(CatalogOrder order, String declared) implements ToAgent {}
 
     /**
      * Read the backup repositories; answered by {@link FromAgent.CatalogRead}.

@@ -8,6 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
@@ -48,6 +49,7 @@ import java.util.stream.Stream;
  * @param majorUpgrade set from the first check of a major upgrade until its cleanup
  * @param siteSwitch its part in a change of direction between two sites
  * @param givenUp the WAL that members may discard; absent where there is none
+ * @param catalog the open generation of its roles and databases
  */
 public record ClusterState(
         ClusterName name,
@@ -75,9 +77,10 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogState> catalog) {
 
-    /** One whose decisions have given up no WAL. */
+    /** One whose decisions have given up no WAL, and that has no generation of the catalog. */
     public ClusterState(
             ClusterName name,
             Lifecycle lifecycle,
@@ -130,6 +133,7 @@ public record ClusterState(
                 handover,
                 majorUpgrade,
                 siteSwitch,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -5,6 +5,10 @@ import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.CatalogChangeAbandoned;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.CatalogChanged;
+import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -78,6 +82,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.Schedule;
@@ -122,6 +127,10 @@ final class Evolution {
             case ArchiveGapFound e -> IntegrityEvolution.on(state, e);
             case PageDamageChanged e -> IntegrityEvolution.on(state, e);
             case SystemRestored e -> IntegrityEvolution.on(state, e);
+            case CatalogChangeOrdered e -> state.but().catalog(catalog -> catalog.after(e)).build();
+            case CatalogChanged e -> state.but().catalog(catalog -> catalog.after(e)).build();
+            case CatalogRepaired e -> state.but().catalog(catalog -> catalog.after(e)).build();
+            case CatalogChangeAbandoned _ -> state.but().catalog(CatalogState::closed).build();
             case InstanceRebuildRefused e ->
                 state.but()
                         .with(

@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -40,6 +41,7 @@ final class StateBuilder {
     private final List<Schedule> schedules;
     private Optional<MajorUpgrade> majorUpgrade;
     private Optional<SiteSwitch> siteSwitch;
+    private Optional<CatalogState> catalog;
     private Optional<UpstreamSpec> upstream;
     private Optional<Timeline> spentTimeline;
     private Optional<Adoption> adoption;
@@ -68,6 +70,7 @@ final class StateBuilder {
         schedules = new ArrayList<>(from.scheduled());
         majorUpgrade = from.majorUpgrade();
         siteSwitch = from.siteSwitch();
+        catalog = from.catalog();
         upstream = from.upstream();
         spentTimeline = from.spentTimeline();
         adoption = from.adoption();
@@ -221,6 +224,12 @@ final class StateBuilder {
         return this;
     }
 
+    StateBuilder catalog(UnaryOperator<CatalogState> step) {
+        catalog = Optional.of(step.apply(catalog.orElse(CatalogState.NONE)))
+                .filter(next -> !next.equals(CatalogState.NONE));
+        return this;
+    }
+
     StateBuilder endRollout() {
         rollout = Optional.empty();
         return this;
@@ -306,6 +315,7 @@ final class StateBuilder {
                 handover,
                 majorUpgrade,
                 siteSwitch,
-                givenUp);
+                givenUp,
+                catalog);
     }
 }

@@ -1,8 +1,10 @@
 package io.matriarch.protocol.spec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.catalog.CatalogFindings;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -12,8 +14,18 @@ import java.util.Optional;
  * A whole cluster as somebody declared it.
  *
  * @param instances ordered by sequence number; each of this cluster, each on a node of its own, exactly one declared primary
+ * @param findings what the plan of an {@code apply} has found on the primary; absent in an inventory
  */
-public record ClusterSpec(ClusterName name, ClusterSettings settings, List<InstanceSpec> instances) {
+public record ClusterSpec(
+        ClusterName name,
+        ClusterSettings settings,
+        List<InstanceSpec> instances,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogFindings> findings) {
+
+    /** As an inventory declares it. */
+    public ClusterSpec(ClusterName name, ClusterSettings settings, List<InstanceSpec> instances) {
+        this(name, settings, instances, Optional.empty());
+    }
 
     public ClusterSpec {
         instances = instances.stream()
@@ -35,6 +47,11 @@ public record ClusterSpec(ClusterName name, ClusterSettings settings, List<Insta
                 "%s declares %s primaries; exactly one instance must be declared primary",
                 name,
                 primaries);
+    }
+
+    /** The same with what its plan has found. */
+    public ClusterSpec with(CatalogFindings found) {
+        return new ClusterSpec(name, settings, instances, Optional.of(found));
     }
 
     /** The instance that leads at the start. */

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A database or role that is declared to be absent ({@code state: absent}). It is dropped once: what somebody makes under its name
- * later is another.
+ * A database or role that is declared to be absent ({@code state: absent}). Only the {@code apply} that first declares it drops it: what
+ * somebody creates under its name later is another object.
  *
  * @param since when that was declared; absent until somebody knows
  */

@@ -19,6 +19,8 @@ import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -76,6 +78,13 @@ class AgentMessagesTest {
                         new ToAgent.Replied(3, RestReply.of(RestReply.Status.REFUSED, "paused")),
                         new ToAgent.Upgrade(new UpgradeMessage.Fetch(OPERATION, FIRST, 7)),
                         new ToAgent.FindDrift(7),
+                        new ToAgent.ChangeCatalog(
+                                CatalogOrder.opened(
+                                        Instant.EPOCH,
+                                        CatalogOrder.Cause.APPLY,
+                                        List.of(new CatalogObject(
+                                                CatalogObject.Kind.ROLE, "old", Optional.empty(), Optional.of(16_384L)))),
+                                "mark"),
                         new ToAgent.ReadCatalog(7, true),
                         new ToAgent.Jobs(new JobOrders(
                                 List.of(new SideJob(new OperationId("op-1"), new SideJob.Check(), Instant.EPOCH)),

@@ -5,6 +5,10 @@ import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.BranchOpened;
+import io.matriarch.protocol.event.CatalogChangeAbandoned;
+import io.matriarch.protocol.event.CatalogChangeOrdered;
+import io.matriarch.protocol.event.CatalogChanged;
+import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterPaused;
@@ -85,6 +89,8 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.disk.DiskStep;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
@@ -358,6 +364,16 @@ final class RandomEvents {
                         Optional.of(d.timeline()),
                         "switched",
                         d.at());
+            case 70 -> new CatalogChangeOrdered(CatalogOrder.opened(d.at(), CatalogOrder.Cause.APPLY, List.of()), d.at());
+            case 71 ->
+                new CatalogChanged(
+                        d.id(),
+                        List.of(),
+                        List.of(),
+                        CatalogOrder.opened(d.at(), CatalogOrder.Cause.APPLY, List.of()).leaving(List.of(), List.of()),
+                        d.at());
+            case 72 -> new CatalogChangeAbandoned("restored", List.of(), d.at());
+            case 73 -> new CatalogRepaired(d.id(), new CatalogReport.Repair(d.at(), List.of("GRANT")), d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

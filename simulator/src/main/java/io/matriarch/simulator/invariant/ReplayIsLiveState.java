@@ -285,6 +285,7 @@ final class ReplayIsLiveState implements Checker {
                     ToAgent.Cancel _,
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
+                    ToAgent.ChangeCatalog _,
                     ToAgent.ReadCatalog _,
                     ToAgent.Jobs _,
                     ToAgent.Retire _ -> Optional.<String>empty();

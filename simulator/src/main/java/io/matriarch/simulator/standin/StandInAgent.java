@@ -72,7 +72,11 @@ final class StandInAgent {
                 poll();
             }
             case ToAgent.ReadCatalog _, ToAgent.Jobs _ -> {}
-            case ToAgent.FindDrift(var question) ->
+            case ToAgent.ChangeCatalog(var order, var _) -> {
+                server.carryOut(order);
+                poll();
+            }
+            case ToAgent.FindDrift(var question, var _) ->
                 channel.accept(new FromAgent.DriftFound(question, DriftReport.NONE));
             case ToAgent.Perform task ->
                 channel.accept(new FromAgent.Rejected(Optional.of(task.operation()), "a stand-in performs no tasks"));

@@ -13,6 +13,8 @@ import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.internal.catalog.CatalogOrder;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +44,20 @@ final class StandInServer {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(new ContentsReport(settings.contentsMark(), List.of())));
+    }
+
+    /** It has no catalog, so nothing fails. */
+    void carryOut(CatalogOrder order) {
+        var progress = new CatalogReport.Progress(order.leaving(List.of(), List.of()), List.of(), order.drops());
+        var report = new CatalogReport(Optional.of(progress), List.of(), List.of());
+        parameters = new ParameterReport(
+                parameters.declared(),
+                parameters.pending(),
+                parameters.held(),
+                parameters.refused(),
+                Optional.empty(),
+                Optional.empty(),
+                parameters.contents().map(contents -> contents.with(report)));
     }
 
     boolean is(ServerRole wanted) {

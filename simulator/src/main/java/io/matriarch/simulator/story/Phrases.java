@@ -148,6 +148,7 @@ final class Phrases {
                     ToAgent.Cancel _,
                     ToAgent.Upgrade _,
                     ToAgent.FindDrift _,
+                    ToAgent.ChangeCatalog _,
                     ToAgent.ReadCatalog _,
                     ToAgent.Jobs _,
                     ToAgent.Consider _,

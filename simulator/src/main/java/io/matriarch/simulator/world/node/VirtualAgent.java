@@ -460,7 +460,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             case Action.HangUp(var channel) ->
                 channels.stream().filter(open -> open.id == channel).toList().forEach(this::hangUp);
             // In this world nobody changes anything by hand.
-            case Action.FindDrift(var channel, var question) ->
+            case Action.FindDrift(var channel, var question, var _) ->
                 send(channel, new FromAgent.DriftFound(question, DriftReport.NONE));
             case Action.Tell(var report) -> tell(report);
             case Action.Publish(var _, var leader) -> {

@@ -1,0 +1,8 @@
+package io.matriarch.protocol.event;
+
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.catalog.CatalogReport;
+import java.time.Instant;
+
+/** The primary's agent has given Matriarch's own roles back what was taken from them. */
+public record CatalogRepaired(InstanceId instance, CatalogReport.Repair repair, Instant at) implements ClusterEvent {}

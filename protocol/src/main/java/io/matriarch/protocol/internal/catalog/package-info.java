@@ -1,0 +1,5 @@
+/** Changes to roles, databases and privileges, which only an order in the journal permits. No API. Open {@link CatalogOrder}. */
+@NullMarked
+package io.matriarch.protocol.internal.catalog;
+
+import org.jspecify.annotations.NullMarked;
