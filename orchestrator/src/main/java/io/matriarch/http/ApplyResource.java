@@ -6,6 +6,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.catalog.CatalogPlans;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.handover.HandoverFailure;
@@ -246,7 +247,7 @@ final class ApplyResource {
                 yield new Draft(
                         inventory,
                         planned.plan(),
-                        ApplyDestructions.of(planned.plan(), inventory, current),
+                        destructions(planned.plan(), inventory, current, drifts),
                         changed,
                         unheeded,
                         drifts,
@@ -256,6 +257,23 @@ final class ApplyResource {
                         new TreeMap<>());
             }
         };
+    }
+
+    private static SortedMap<ClusterName, List<Destruction>> destructions(
+            ApplyPlan plan,
+            Inventory inventory,
+            SortedMap<ClusterName, ClusterState> current,
+            SortedMap<ClusterName, DriftReport> drifts) {
+        var all = new TreeMap<>(ApplyDestructions.of(plan, inventory, current));
+        drifts.forEach((name, drift) -> all.merge(
+                name,
+                CatalogPlans.ofApply(
+                        current.getOrDefault(name, ClusterState.unknown(name)),
+                        inventory.cluster(name).orElseThrow().spec().settings(),
+                        drift),
+                (others, catalog) ->
+                        Stream.concat(catalog.stream(), others.stream()).toList()));
+        return all;
     }
 
     /** Only those that the file declares: a cluster is built with the default repository also where pgBackRest is missing. */

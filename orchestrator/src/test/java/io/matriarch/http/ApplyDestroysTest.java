@@ -36,12 +36,8 @@ final class ApplyDestroysTest {
             var planned = destroys(api, after, true);
 
             assertThat(planned)
-                    .containsExactlyInAnyOrder(
-                            "main database: database scratch with all its data",
-                            "main role: role old",
-                            "main schema: schema tmp in database shop",
-                            "main extension: extension hstore in database shop",
-                            "main password: the present password of app");
+                    .as("a cluster without a primary has nothing to drop")
+                    .containsExactly("main password: the present password of app");
             assertThat(destroys(api, after, false)).isEqualTo(planned);
         }
     }

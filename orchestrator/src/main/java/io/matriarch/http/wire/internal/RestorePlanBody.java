@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.cluster.internal.DecisionContext;
+import io.matriarch.cluster.internal.catalog.CatalogPlans;
 import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -97,6 +98,7 @@ public record RestorePlanBody(
                 .flatMap(server -> server.userSlots().ready().stream())
                 .forEach(slot -> all.add(new Destruction(
                         Destruction.Kind.SLOT, "replication slot %s, which no backup contains".formatted(slot))));
+        all.addAll(CatalogPlans.ofRestore(state.settings()));
         return all;
     }
 
