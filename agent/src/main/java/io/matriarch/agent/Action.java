@@ -54,7 +54,13 @@ public sealed interface Action {
     record CancelJob(OperationId operation, Optional<Long> running) implements Action {}
 
     /** Take a backup of the server. */
-    record Backup(long id, ServerSettings settings, BackupType type) implements Action {}
+    record Backup(long id, ServerSettings settings, BackupType type, boolean takesOver) implements Action {
+
+        /** Into repositories that the cluster owns already. */
+        public Backup(long id, ServerSettings settings, BackupType type) {
+            this(id, settings, type, false);
+        }
+    }
 
     /** Make data of another time from a backup, beside the server. */
     record Restore(long id, ServerSettings settings, OperationId operation, Restoration restoration)

@@ -184,8 +184,8 @@ final class AgentLoop {
                                         .map(result -> new HostProbe(address, result)))));
             case Action.LookAtArchive(var id, var settings, var leads) ->
                 beside("archive", () -> inputs.add(new Input.ArchiveSeen(id, look(settings, leads))));
-            case Action.Backup(var id, var settings, var type) ->
-                jobs.start("backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type))));
+            case Action.Backup(var id, var settings, var type, var takesOver) ->
+                jobs.start("backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type, takesOver))));
             case Action.Restore(var id, var settings, var operation, var restoration) ->
                 jobs.start(
                         "restore",
@@ -307,11 +307,12 @@ final class AgentLoop {
         }
     }
 
-    private Outcome backUp(long id, ServerSettings settings, BackupType type) {
+    private Outcome backUp(long id, ServerSettings settings, BackupType type, boolean takesOver) {
         LOG.info("starting {} backup", type.word());
         try {
-            var outcome =
-                    outlets.backups().take(settings, type, progress -> inputs.add(new Input.Progressed(id, progress)));
+            var outcome = takesOver
+                    ? outlets.backups().takeOver(settings, progress -> inputs.add(new Input.Progressed(id, progress)))
+                    : outlets.backups().take(settings, type, progress -> inputs.add(new Input.Progressed(id, progress)));
             LOG.info("{} backup: {}", type.word(), AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {

@@ -402,7 +402,7 @@ public record AgentState(
 
         /** What is done with the repository. */
         sealed interface Job {
-            record Backup(BackupType type) implements Job {}
+            record Backup(BackupType type, boolean takesOver) implements Job {}
 
             record Restore(Restoration restoration) implements Job {}
 

@@ -30,9 +30,10 @@ final class Archiving {
     /** What a work is to do with the repository; empty when that is nothing. */
     static Optional<Job> jobOf(ToAgent.Perform perform) {
         return switch (perform.work()) {
-            case BACKUP_FULL -> Optional.of(new Job.Backup(BackupType.FULL));
-            case BACKUP_DIFF -> Optional.of(new Job.Backup(BackupType.DIFF));
-            case BACKUP_INCR -> Optional.of(new Job.Backup(BackupType.INCR));
+            case BACKUP_FULL -> Optional.of(new Job.Backup(BackupType.FULL, false));
+            case TAKE_OVER -> Optional.of(new Job.Backup(BackupType.FULL, true));
+            case BACKUP_DIFF -> Optional.of(new Job.Backup(BackupType.DIFF, false));
+            case BACKUP_INCR -> Optional.of(new Job.Backup(BackupType.INCR, false));
             case RESTORE -> perform.restoration().map(Job.Restore::new);
             case CHECKPOINT, RESTART, REINIT, DELETE_DATA -> Optional.empty();
         };
@@ -93,11 +94,11 @@ final class Archiving {
 
     private static void begin(Turn turn, Archive.Ordered ordered, boolean leads) {
         switch (ordered.job()) {
-            case Job.Backup(var type) -> {
+            case Job.Backup(var type, var takesOver) -> {
                 if (leads) {
                     var id = turn.nextId();
                     turn.archive = turn.archive.ordered(ordered.begun(id));
-                    turn.act(new Action.Backup(id, turn.settings(), type));
+                    turn.act(new Action.Backup(id, turn.settings(), type, takesOver));
                 } else {
                     turn.archive = turn.archive.over();
                     end(

@@ -79,7 +79,7 @@ final class Errands {
                 case RESTART -> restart(turn, errand);
                 case REINIT -> reinitialize(turn);
                 case DELETE_DATA -> deleteData(turn);
-                case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE ->
+                case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER ->
                     throw new IllegalStateException("not the server's work");
             };
             if (mine || turn.errands.size() == before) {
@@ -177,7 +177,7 @@ final class Errands {
                             || (work instanceof ServerWork.QuarantineWal && failure.isPresent());
                 case DELETE_DATA -> work instanceof ServerWork.DeleteData;
                 case RESTART -> errand.begun() && work.startsProcess() && failure.isPresent();
-                case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE -> false;
+                case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER -> false;
             };
             if (own) {
                 finish(turn, failure);

@@ -125,6 +125,7 @@ public final class Main implements Runnable {
             new BackupCommand(shell),
             new BackupsCommand(shell),
             new RestoreCommand(shell),
+            new TakeOverCommand(shell),
             new DrillCommand(shell),
             BranchCommand.withSubcommands(shell),
             new CheckCommand(shell),

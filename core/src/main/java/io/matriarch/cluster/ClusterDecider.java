@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
+import io.matriarch.cluster.internal.backup.StanzaTakeover;
 import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.cluster.internal.site.SiteDecider;
 import io.matriarch.failover.CandidateRanking;
@@ -166,7 +167,7 @@ public final class ClusterDecider {
                         ? refused(new Refusal.LeadsTheCluster(c.instance()))
                         : startTask(c.instance(), TaskKind.REINIT);
             case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(state, c.request(), seen, now, ids);
-            case ClusterCommand.Backup c -> backup(c.type());
+            case ClusterCommand.Backup c -> StanzaTakeover.of(state, c, backup(c.type()), now);
             case ClusterCommand.Restore c -> restore(c);
             case ClusterCommand.StartJob c -> new JobDecider(new DecisionContext(state, seen, now, ids), c).decide();
             case ClusterCommand.Site c ->

@@ -71,6 +71,7 @@ final class Directives {
             case BACKUP_FULL -> perform(state, id, task.operation(), ToAgent.Work.BACKUP_FULL);
             case BACKUP_DIFF -> perform(state, id, task.operation(), ToAgent.Work.BACKUP_DIFF);
             case BACKUP_INCR -> perform(state, id, task.operation(), ToAgent.Work.BACKUP_INCR);
+            case TAKE_OVER -> perform(state, id, task.operation(), ToAgent.Work.TAKE_OVER);
             case RESTORE ->
                 Assignments.of(state, id)
                         .map(assignment -> new ToAgent.Perform(

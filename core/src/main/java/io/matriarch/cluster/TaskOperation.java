@@ -53,7 +53,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
     public Admission.Stage stage() {
         return switch (task.kind()) {
             case RESTART, REINIT -> Admission.Stage.RESTART_OR_REINIT;
-            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR -> Admission.Stage.BACKUP;
+            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, TAKE_OVER -> Admission.Stage.BACKUP;
             case RESTORE -> Admission.Stage.RESTORE;
             case REMOVE, REMOVE_WITH_DATA -> Admission.Stage.INSTANCE_REMOVAL;
         };
@@ -77,7 +77,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
         }
         var limit = switch (task.kind()) {
             case RESTART, REMOVE, REMOVE_WITH_DATA -> Duration.ofMinutes(5);
-            case REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE -> Duration.ofHours(12);
+            case REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER -> Duration.ofHours(12);
         };
         return new Progress(
                 "running",
@@ -123,6 +123,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                         .formatted(task.kind().word());
             case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE ->
                 "the work of this " + task.kind().word();
+            case TAKE_OVER -> "the work of its backup; a repository that is taken over already stays so";
             case REMOVE, REMOVE_WITH_DATA ->
                 "nothing; %s rejoins, by a clone if its data are already deleted".formatted(instance);
         };

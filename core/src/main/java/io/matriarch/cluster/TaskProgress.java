@@ -58,7 +58,7 @@ final class TaskProgress {
 
     private static List<ClusterEvent> progress(InstanceState instance, InstanceTask task, NodeView node, Instant now) {
         return switch (task.kind()) {
-            case RESTART, REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE ->
+            case RESTART, REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER ->
                 onOutcome(instance, task, node, now);
             case REMOVE ->
                 isLetGo(node)

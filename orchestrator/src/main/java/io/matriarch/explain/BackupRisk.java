@@ -31,6 +31,12 @@ final class BackupRisk {
             return List.of();
         }
         var findings = new ArrayList<Risk.Finding>();
+        if (own.unarchived().isPresent()) {
+            return List.of(Risk.Finding.critical(
+                    "not-archived",
+                    "no commit of this cluster can be restored: "
+                            + own.trouble().orElse("it has archived no WAL since it took its repository over")));
+        }
         own.trouble().ifPresent(why -> findings.add(Risk.Finding.warning("archive-failing", why)));
         var newest = view.archives().values().stream()
                 .flatMap(archive -> archive.backups().stream())

@@ -475,6 +475,9 @@ final class ApplyResource {
             if (verdict != null && verdict.replacesArchiveCommand()) {
                 all.add(new Destruction(Destruction.Kind.SETTING, "the present archive_command"));
             }
+            if (verdict != null) {
+                all.addAll(verdict.destroys());
+            }
             return all;
         }
 

@@ -84,6 +84,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new OperationResource(ports.gateway(), logs, ports.clock()).routes());
         var planning = new RestorePlanning(ports.gateway(), logs, ports.clock());
         routes.addAll(new RestoreResource(planning).routes());
+        routes.addAll(new StanzaTakeoverResource(planning).routes());
         routes.addAll(new JobResource(planning).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(new CaResource(ports.tls()).routes());

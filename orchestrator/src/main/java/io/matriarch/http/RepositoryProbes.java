@@ -43,7 +43,7 @@ record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
                     var verdicts = new TreeMap<ClusterName, RepositoryCheck.Verdict>();
                     for (var check : checks) {
                         var name = check.declared().name();
-                        verdicts.put(name, check.judge(file, byCluster.getOrDefault(name, List.of())));
+                        verdicts.put(name, check.judge(file, byCluster.getOrDefault(name, List.of()), clock.instant()));
                     }
                     return verdicts;
                 });
@@ -51,7 +51,7 @@ record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
 
     private CompletionStage<RepositoryCheck.Result> run(RepositoryCheck.Probe probe, boolean writes, Instant until) {
         CompletionStage<RepositoryHosts.Reply> reply = clock.instant().isBefore(until)
-                ? hosts.probe(probe.host(), probe.configuration(), writes)
+                ? hosts.probe(probe.host(), probe.configuration(), writes && probe.mayWrite())
                 : CompletableFuture.completedStage(new RepositoryHosts.Reply.Unreachable(
                         "the other hosts took %d s; apply fewer clusters at once".formatted(LIMIT.toSeconds())));
         return reply.thenApply(answer -> new RepositoryCheck.Result(probe, answer));

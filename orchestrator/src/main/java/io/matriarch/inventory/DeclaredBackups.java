@@ -48,9 +48,6 @@ record DeclaredBackups(BackupSpec spec, BackupSecrets secrets) {
 
     /** The options that say where repository 1 is. */
     SortedMap<String, String> location() {
-        var options = BackrestOptions.repository(spec, 1);
-        options.keySet().removeIf(name -> !name.matches("path|.*-(account|bucket|container|endpoint|host|port)"));
-        options.computeIfPresent("path", (_, path) -> path.replaceFirst("/$", ""));
-        return options;
+        return BackrestOptions.location(spec, 1);
     }
 }

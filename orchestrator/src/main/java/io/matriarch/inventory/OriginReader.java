@@ -20,11 +20,11 @@ final class OriginReader {
     /** Each excludes the others; without any of them all archived WAL is applied. */
     private static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");
 
-    private static final List<String> KEYS = List.of("cluster", "type", "set", "timeline", "exclusive");
+    private static final List<String> KEYS = List.of("cluster", "type", "set", "timeline", "exclusive", "archive");
 
     /** How the distribution goes about it; here a cluster is made as any other. */
     private static final List<String> NOT_NEEDED =
-            List.of("action", "archive", "backup", "data", "db_exclude", "db_include", "link_map", "port", "process");
+            List.of("action", "backup", "data", "db_exclude", "db_include", "link_map", "port", "process");
 
     private final TypedReader reader;
 
@@ -59,7 +59,8 @@ final class OriginReader {
                 .adjusted(
                         options.at(),
                         "pg_pitr applies only when the cluster is created; use matriarch restore for an existing cluster");
-        return Optional.of(new Origin(cluster.get(), restoration.get()));
+        return Optional.of(new Origin(
+                cluster.get(), restoration.get(), options.get("archive").flatMap(reader::bool)));
     }
 
     /** A target that is misspelt would be none, and the cluster would begin with all that is in the archive. */
@@ -68,7 +69,7 @@ final class OriginReader {
             reader.findings()
                     .adjusted(
                             at,
-                            "pg_pitr.%s is ignored: a restored cluster is always restored in full, promoted and archived like any other"
+                            "pg_pitr.%s is ignored: a restored cluster is always restored in full and promoted"
                                     .formatted(key));
         } else if (!KEYS.contains(key) && !TARGETS.contains(key)) {
             var known = Stream.concat(KEYS.stream(), TARGETS.stream()).toList();

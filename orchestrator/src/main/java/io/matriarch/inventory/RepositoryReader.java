@@ -2,6 +2,7 @@ package io.matriarch.inventory;
 
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BundleSpec;
 import io.matriarch.protocol.spec.S3Spec;
@@ -151,14 +152,18 @@ final class RepositoryReader {
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<S3Spec> bucket,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Secret> access) {
         var cipher = cipher();
+        var retained = options.get("retention_full")
+                .flatMap(at -> reader.integer(at, 1, 9999, "retention_full must be an integer from 1 to 9999"))
+                .map(Math::toIntExact);
+        if (options.get("retention_full").isEmpty()) {
+            reader.findings()
+                    .adjusted(options.value(), "retention_full is not set, so every full backup and its WAL are kept");
+        }
         var spec = new BackupSpec(
                 word("path", "a directory, such as /pg/backup", "(/[A-Za-z0-9._@+-]{1,255}){1,32}/?"),
-                options.get("retention_full")
-                        .flatMap(at -> reader.integer(at, 1, 9999, "retention_full must be an integer from 1 to 9999"))
-                        .map(Math::toIntExact)
-                        .orElse(BackupSpec.LOCAL.retainedFull()),
+                retained.orElse(Retention.UNLIMITED),
                 word("retention_full_type", "count or time", "count|time")
-                        .filter("time"::equals)
+                        .filter(type -> type.equals("time") && retained.isPresent())
                         .isPresent(),
                 Optional.empty(),
                 bucket,

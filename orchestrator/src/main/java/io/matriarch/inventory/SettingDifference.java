@@ -3,6 +3,7 @@ package io.matriarch.inventory;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -182,12 +183,13 @@ public record SettingDifference(String field, String present, String declared) {
     private static String shown(BackupSpec backups) {
         var passed = new TreeMap<>(backups.options().repository());
         passed.keySet().removeIf(name -> !name.matches("block|retention-(archive|diff|history)"));
-        return "%s%s, %d %s%s%s"
+        return "%s%s, %s%s%s"
                 .formatted(
                         place(BackrestOptions.repository(backups, 1)),
                         backups.cipherRevision().isPresent() ? ", encrypted" : "",
-                        backups.retainedFull(),
-                        backups.retainedByDays() ? "days" : "full",
+                        backups.retainedFull() == Retention.UNLIMITED
+                                ? "no retention"
+                                : backups.retainedFull() + (backups.retainedByDays() ? " days" : " full"),
                         passed.entrySet().stream().map(", %s"::formatted).collect(Collectors.joining()),
                         backups.schedule().stream()
                                 .flatMap(schedule -> schedule.entries().stream())

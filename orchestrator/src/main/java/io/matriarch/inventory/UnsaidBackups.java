@@ -55,6 +55,18 @@ public final class UnsaidBackups {
                 .ifPresent(notices::add);
         notice(without, "backups are not enabled; set %s: true to enable them, or false to silence this notice")
                 .ifPresent(notices::add);
+        var kept = new ArrayList<ClusterName>();
+        clusters.replaceAll((name, declared) -> Optional.ofNullable(current.get(name))
+                .flatMap(state -> DefaultRetention.lifted(declared, state))
+                .map(lifted -> {
+                    kept.add(name);
+                    return lifted;
+                })
+                .orElse(declared));
+        notice(
+                        kept,
+                        "no retention is declared, so all backups on the local disk are kept; set retention_full in pgbackrest_repo.local")
+                .ifPresent(notices::add);
         return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
     }
 

@@ -2,17 +2,21 @@ package io.matriarch.ssh;
 
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.repository.internal.RepositoryHosts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** Runs repository.sh with a connection and a thread for each call. */
 record SshRepositoryHosts(SshConnector connector, AgentInstallation installation) implements RepositoryHosts {
 
     private static final String SCRIPT = RemoteScript.read("repository.sh");
+    private static final Pattern BACKUP = Pattern.compile("([0-9F_-]{15,32}[FDI]),(\\d{1,12}),([01])");
     private static final Duration TIMEOUT = Duration.ofSeconds(35);
 
     @Override
@@ -36,7 +40,21 @@ record SshRepositoryHosts(SshConnector connector, AgentInstallation installation
     static RepositoryHosts.Reply reply(Answer answer) {
         return answer.succeeded()
                 ? new RepositoryHosts.Reply.Tried(
-                        answer.value("version"), answer.value("error"), answer.value("info"), answer.says("archives"))
+                        answer.value("version"),
+                        answer.value("error"),
+                        answer.value("info"),
+                        answer.says("archives"),
+                        backups(answer.value("backups").orElse("")))
                 : new RepositoryHosts.Reply.Unreachable(answer.complaint());
+    }
+
+    private static List<Retention.Stored> backups(String line) {
+        return BACKUP.matcher(line)
+                .results()
+                .map(found -> new Retention.Stored(
+                        found.group(1),
+                        Instant.ofEpochSecond(Long.parseLong(found.group(2))),
+                        found.group(3).equals("1")))
+                .toList();
     }
 }

@@ -57,6 +57,12 @@ backrest --stanza="$stanza" --output=json info || fail $?
 printf 'info %s\n' "$(tr -cd ' -~' <output | sed 's/"backup":\[.*\],"cipher"/"cipher"/')"
 ! grep -q '"code":99' output || exit 0
 
+# LABEL,END,DAMAGED for each backup. The keys of the JSON are sorted.
+printf 'backups %s\n' "$(grep -Eo '"error":true|"label":"[^"]*"|"stop":[0-9]+' output | tr -d '"' | awk -F: '
+    $1 == "error" { damaged = 1 }
+    $1 == "label" { label = $2 }
+    $1 == "stop" { printf "%s,%s,%d ", label, $2, damaged; damaged = 0 }')"
+
 # A command checks only its own options. These two fail in any case, and with 27 or 31 to 37 because of an option.
 for command in backup archive-push; do
     backrest --stanza=matriarch.probe --pg1-path="$scratch/none" --lock-path="$scratch" "$command"

@@ -183,6 +183,14 @@ class RiskTest {
 
         assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).isEmpty();
         assertThat(codes(withBackup(scene, "2025-12-29T01:30:00Z"))).containsExactly("backup-old");
+
+        var archives = new TreeMap<InstanceId, ArchiveReport>();
+        archives.put(
+                Scene.instance(1),
+                new ArchiveReport(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+        var ofCopy = RiskAssessment.of(view(scene, archives, Optional.empty()));
+        assertThat(codes(ofCopy)).containsExactly("not-archived");
+        assertThat(ofCopy.level()).isEqualTo("critical");
     }
 
     private static Risk withBackup(Scene scene, String endedAt) {

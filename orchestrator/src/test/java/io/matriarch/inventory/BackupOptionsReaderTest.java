@@ -79,7 +79,7 @@ final class BackupOptionsReaderTest {
                         "gcs-bucket=copy",
                         "gcs-key=/etc/hunter2.json",
                         "cipher-pass=hunter3",
-                        "retention-full=2");
+                        "retention-full=9999999");
         assertThat(cluster.spec().toString()).doesNotContain("hunter");
     }
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSchedule;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -68,7 +69,7 @@ class BackupReaderTest {
                                 "pgbackrest_repo: { local: { path: /pg/backup, retention_full: 14, retention_full_type: time } }"))
                 .contains(new BackupSpec(Optional.of("/pg/backup"), 14, true));
         assertThat(backupsWith("pgbackrest_method: nfs", "pgbackrest_repo: { nfs: { path: /nfs/backup } }"))
-                .contains(new BackupSpec(Optional.of("/nfs/backup"), 2, false));
+                .contains(new BackupSpec(Optional.of("/nfs/backup"), Retention.UNLIMITED, false));
     }
 
     /** In older inventories the backups stand among all that a node does by the calendar. */

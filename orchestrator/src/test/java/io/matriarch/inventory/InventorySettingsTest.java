@@ -157,6 +157,8 @@ class InventorySettingsTest {
                                 Optional.empty(),
                                 Optional.of(new Timeline(3)),
                                 true)));
+        assertThat(originWith("pg_pitr: { archive: false }").map(Origin::archives))
+                .contains(false);
         assertThat(originWith("pg_pitr: {}"))
                 .contains(new Origin(new ClusterName("orders"), Restoration.to(new RecoveryTarget.EndOfWal())));
     }

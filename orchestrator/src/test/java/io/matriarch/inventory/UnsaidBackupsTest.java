@@ -9,6 +9,7 @@ import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupSpec;
 import java.time.Instant;
 import java.util.Map;
@@ -56,6 +57,31 @@ class UnsaidBackupsTest {
                 .last()
                 .asString()
                 .contains("orders: backups are not enabled", "pgbackrest_enabled: true");
+    }
+
+    @Test
+    void theDefaultRetentionNeverReplacesAHigherOne() {
+        var four = accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 4 } }"));
+
+        var forgotten = UnsaidBackups.decided(accepted(ordersWith()), built(four));
+        var again = UnsaidBackups.decided(accepted(ordersWith("pgbackrest_enabled: true")), built(forgotten));
+        var two = UnsaidBackups.decided(
+                accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 2 } }")), built(again));
+
+        assertThat(backups(forgotten).map(BackupSpec::retainedFull)).contains(Retention.UNLIMITED);
+        assertNotices(forgotten, Kind.ADJUSTED).singleElement().asString().contains("no retention is declared");
+        assertThat(backups(again)).isEqualTo(backups(forgotten));
+        assertThat(backups(two).map(BackupSpec::retainedFull)).contains(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"path: /pg/backup", "retention_full_type: time"})
+    void aRepositoryThatIsDeclaredWithoutARetentionKeepsEverything(String options) {
+        var read = accepted(ordersWith("pgbackrest_repo: { local: { %s } }".formatted(options)));
+
+        assertThat(backups(read).map(BackupSpec::retainedFull)).contains(Retention.UNLIMITED);
+        assertThat(backups(read).map(BackupSpec::retainedByDays)).contains(false);
+        assertNotices(read, Kind.ADJUSTED).singleElement().asString().contains("retention_full is not set");
     }
 
     @ParameterizedTest

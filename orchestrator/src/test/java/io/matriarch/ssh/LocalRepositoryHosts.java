@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,6 +37,6 @@ public record LocalRepositoryHosts(OsAccount account, Path home) {
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         var reply = SshRepositoryHosts.reply(new Answer(Optional.of(0), output, ""));
-        return check.judge("herd.yml", List.of(new RepositoryCheck.Result(probe, reply)));
+        return check.judge("herd.yml", List.of(new RepositoryCheck.Result(probe, reply)), Instant.now());
     }
 }

@@ -34,6 +34,7 @@ final class ArchiveWatch {
     private final Archiver archiver;
     private final DataInspection inspection;
     private final PageDamage damage;
+    private final StanzaOwnership ownership;
     private final BackupRetries retries;
     private final Map<BackrestRepository, ArchiveComparison> comparisons = new ConcurrentHashMap<>();
     private volatile Optional<Seen> seen = Optional.empty();
@@ -48,6 +49,7 @@ final class ArchiveWatch {
         archiver = new Archiver(home, waiting);
         inspection = DataInspection.of(home, account);
         damage = new PageDamage(home, files);
+        ownership = new StanzaOwnership(home, account);
     }
 
     /** As of the last look as primary. */
@@ -61,18 +63,28 @@ final class ArchiveWatch {
 
     /** @param hasRoom whether WAL may be written to repository 1 or 2 */
     ArchiveReport asStandby(
-            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom)
+            throws IOException {
         seen = Optional.empty();
+        var reports = new ArrayList<ArchiveReport>();
+        for (var repository : repositories) {
+            // A standby has to know whether it may archive before it is promoted.
+            var stanza = repository.info();
+            reports.add(
+                    ownership.owns(settings, repository, stanza)
+                            ? report(settings, stanza)
+                            : stanza.report(inspection.system()));
+        }
         // The successor at the other site archives to another stanza.
         var isDemoted = SitePair.isIn(settings.cluster())
                 && settings.cluster().inside().upstream().isPresent();
         var local = repositories.stream()
                 .filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
+                .filter(ownership::mayPush)
                 .toList();
-        if (!local.isEmpty()) {
-            archiveOwed(settings, local);
-        }
-        return report(settings, repositories.getFirst().info());
+        return !local.isEmpty() && archiveOwed(settings, local)
+                ? report(settings, repositories.getFirst().info())
+                : reports.getFirst();
     }
 
     ArchiveReport asPrimary(
@@ -86,11 +98,19 @@ final class ArchiveWatch {
         // With two, PostgreSQL also fails for the one that is down, while the other gets its WAL.
         var archives = status.filter(known -> !known.off() && (!known.failing() || repositories.size() > 1))
                 .isPresent();
+        var unarchived = 0;
         comparisons.keySet().retainAll(repositories);
         for (var repository : repositories) {
             var isWritable = hasRoom.test(repository.number());
             try {
-                reports.add(report(settings, isWritable ? makeReady(settings, repository) : repository.info()));
+                var stanza = isWritable || !ownership.mayPush(repository)
+                        ? ownership.makeReady(settings, repository)
+                        : repository.info();
+                reports.add(report(settings, stanza));
+                if (status.filter(known -> StanzaOwnership.awaitsWal(stanza, known.timeline()))
+                        .isPresent()) {
+                    unarchived++;
+                }
                 if (status.isPresent() && system.isPresent()) {
                     results.add(comparisons
                             .computeIfAbsent(repository, _ -> new ArchiveComparison(home.data(), files, repository))
@@ -98,6 +118,9 @@ final class ArchiveWatch {
                 }
             } catch (IOException e) {
                 troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
+                if (e instanceof StanzaOwnership.NotOwned || !ownership.mayPush(repository)) {
+                    unarchived++;
+                }
             }
         }
         status.ifPresent(known -> note(results, known, generation));
@@ -111,7 +134,9 @@ final class ArchiveWatch {
                 first.flatMap(ArchiveReport::archivedUpTo),
                 troubles.isEmpty()
                         ? status.flatMap(known -> known.trouble(backups.archiveTimeout()))
-                        : Optional.of(String.join("; ", troubles)));
+                        : Optional.of(String.join("; ", troubles)),
+                Optional.empty(),
+                Optional.of(unarchived == repositories.size()));
     }
 
     /** Another backup of damaged data would be damaged too. */
@@ -153,43 +178,19 @@ final class ArchiveWatch {
         return stanza.report(system);
     }
 
-    /** Creates the stanza, or takes it over from the system that this one has replaced. Another one could archive nothing any more, so it has to be gone. */
-    Stanza makeReady(ServerSettings settings, BackrestRepository repository) throws IOException {
-        var stanza = repository.info();
-        var owner = stanza.current().map(Stanza.Archive::system);
-        var ours = inspection.system();
-        if (owner.isPresent() && owner.equals(ours)) {
-            return stanza;
-        }
-        if (owner.isEmpty() || ours.isEmpty()) {
-            repository.ask("stanza-create");
-        } else if (owner.equals(settings.former())) {
-            LOG.info("{} has backups of an earlier system with this name; they are kept", repository.name());
-            repository.ask("stanza-upgrade");
-        } else {
-            throw new IOException(
-                    "the repository belongs to another cluster named %s (system identifier %s); if that cluster no longer exists, run on this host (its backups are kept): %s"
-                            .formatted(
-                                    settings.instance().cluster(),
-                                    owner.get(),
-                                    String.join(" ", new BackrestFiles(home).command(settings, "stanza-upgrade"))));
-        }
-        return repository.info();
-    }
-
-    /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. */
-    private void archiveOwed(ServerSettings settings, List<BackrestRepository> repositories) {
+    /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. Returns whether there was any. */
+    private boolean archiveOwed(ServerSettings settings, List<BackrestRepository> repositories) {
         var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
             var owed = UnarchivedWal.owed(home.data());
             if (owed.isEmpty()
                     || sql.values(ANSWER, "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")
                             .isEmpty()) {
-                return;
+                return false;
             }
             for (var file : owed) {
                 if (deadline.hasPassed()) {
-                    return;
+                    break;
                 }
                 if (Files.exists(file) && Files.size(file) > 0) {
                     for (var repository : repositories) {
@@ -201,5 +202,6 @@ final class ArchiveWatch {
         } catch (IOException | UncheckedIOException e) {
             LOG.info("cannot yet archive the WAL left from this server's time as primary: {}", e.getMessage());
         }
+        return true;
     }
 }

@@ -20,10 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -51,6 +51,7 @@ public final class Backrest implements Backups {
     private final BackupRetries retries;
     private final BackupExpiry expiry;
     private final ArchiveWatch watch;
+    private final StanzaOwnership ownership;
     private final LocalIntegrity integrity;
 
     public Backrest(Home home, OsAccount account, Ticker ticker) {
@@ -69,6 +70,7 @@ public final class Backrest implements Backups {
         backup = new BackrestBackup(home, account, ticker);
         retries = new BackupRetries(ticker);
         expiry = new BackupExpiry(ticker);
+        ownership = new StanzaOwnership(home, account);
         watch = new ArchiveWatch(home, account, waiting, retries);
         integrity = new LocalIntegrity(
                 new JobHost(
@@ -91,17 +93,21 @@ public final class Backrest implements Backups {
                 && !IntStream.rangeClosed(1, backups.repositories()).allMatch(hasRoom));
         try {
             var declared = repositories.declared(settings.instance().cluster());
-            expiry.resume(leads ? declared : List.of());
             var found = leads
                     ? watch.asPrimary(settings, backups, declared, hasRoom)
                     : watch.asStandby(settings, backups, declared, hasRoom);
+            expiry.resume(declared.stream()
+                    .filter(repository -> leads && ownership.mayPush(repository))
+                    .toList());
             return new ArchiveReport(
                     found.backups(),
                     found.archivedUpTo(),
                     lack.filter(_ -> leads)
                             .or(found::trouble)
                             .map(said -> lacking(settings).orElse(said))
-                            .or(() -> expiry.failure().filter(_ -> leads)));
+                            .or(() -> expiry.failure().filter(_ -> leads)),
+                    Optional.empty(),
+                    found.unarchived());
         } catch (IOException e) {
             return new ArchiveReport(List.of(), Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
         }
@@ -149,18 +155,42 @@ public final class Backrest implements Backups {
 
     @Override
     public Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
+        return take(settings, type, false, progress);
+    }
+
+    @Override
+    public Outcome takeOver(ServerSettings settings, Consumer<Progress> progress) {
+        return take(settings, BackupType.FULL, true, progress);
+    }
+
+    private Outcome take(ServerSettings settings, BackupType type, boolean takesOver, Consumer<Progress> progress) {
         retries.begun();
         try {
-            return expiry.after(() -> takeAndCheck(settings, type, progress));
+            return expiry.after(() -> takeAndCheck(settings, type, takesOver, progress));
         } finally {
             retries.ended();
         }
     }
 
-    private Outcome takeAndCheck(ServerSettings settings, BackupType asked, Consumer<Progress> progress) {
+    private Outcome takeAndCheck(
+            ServerSettings settings, BackupType asked, boolean takesOver, Consumer<Progress> progress) {
         try {
             var declared = repositories.declared(settings.instance().cluster());
-            var before = ready(settings, declared);
+            var before = new LinkedHashMap<BackrestRepository, Stanza>();
+            var targets = new ArrayList<BackrestBackup.Target>();
+            // One of two repositories may be down or another cluster's; the backup then says so.
+            for (var repository : declared) {
+                try {
+                    if (takesOver) {
+                        ownership.takeOver(settings, repository);
+                    }
+                    var stanza = ownership.makeReady(settings, repository);
+                    before.put(repository, stanza);
+                    targets.add(new BackrestBackup.Target.Ready(ownership.ofNextBackup(stanza)));
+                } catch (IOException e) {
+                    targets.add(new BackrestBackup.Target.Unusable(String.valueOf(e.getMessage())));
+                }
+            }
             var type = before.values().stream().anyMatch(watch::needsFull) ? BackupType.FULL : asked;
             var lack = before.values().stream()
                     .filter(_ -> declared.size() == 1)
@@ -169,9 +199,9 @@ public final class Backrest implements Backups {
             if (lack.isPresent()) {
                 return new Outcome.Failed(lack.get());
             }
-            var outcome = backup.take(settings, type, progress);
+            var outcome = backup.take(settings, targets, type, progress);
             var damage = before.entrySet().stream()
-                    .flatMap(known -> check(settings, known.getKey(), known.getValue()).stream())
+                    .flatMap(known -> check(settings, known.getKey(), known.getValue(), !takesOver).stream())
                     .toList();
             return damage.isEmpty() ? outcome : new Outcome.Failed(String.join("; ", damage));
         } catch (IOException e) {
@@ -179,30 +209,18 @@ public final class Backrest implements Backups {
         }
     }
 
-    /** One of two repositories may be down; the backup then says so. */
-    private SequencedMap<BackrestRepository, Stanza> ready(ServerSettings settings, List<BackrestRepository> declared)
-            throws IOException {
-        var ready = new LinkedHashMap<BackrestRepository, Stanza>();
-        for (var repository : declared) {
-            try {
-                ready.put(repository, watch.makeReady(settings, repository));
-            } catch (IOException e) {
-                if (declared.size() == 1) {
-                    throw e;
-                }
-            }
-        }
-        return ready;
-    }
-
     /** pgBackRest copies a page with a wrong checksum and reports success. */
-    private Optional<String> check(ServerSettings settings, BackrestRepository repository, Stanza before) {
+    private Optional<String> check(
+            ServerSettings settings, BackrestRepository repository, Stanza before, boolean expires) {
         var after = repository.info();
         watch.report(settings, after);
         var taken = after.newest().filter(_ -> !after.newest().equals(before.newest()));
-        taken.filter(stored -> !stored.damaged())
+        taken.filter(stored -> expires && !stored.damaged())
                 .ifPresent(_ -> expiry.allow(
-                        repository, after, settings.cluster().around().backups().orElse(BackupSpec.LOCAL)));
+                        repository,
+                        after,
+                        settings.cluster().around().backups().orElse(BackupSpec.LOCAL),
+                        () -> ownership.owns(settings, repository, repository.info())));
         return taken.filter(SystemArchive.StoredBackup::damaged)
                 .map(stored ->
                         "backup %s has pages with checksum errors, so it replaces no older one; `matriarch check %s %s` names the relations"

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@code pgbackrest backup} for each repository. A single one has to be ready for it; two are made ready here, each by itself. */
+/** Runs {@code pgbackrest backup} for each repository. */
 final class BackrestBackup {
 
     /** The annotation that names the instance whose files a backup has copied. */
@@ -51,20 +51,33 @@ final class BackrestBackup {
         room = new RepositoryRoom(home, DiskSpace::at);
     }
 
+    /** Whether a repository can take a backup. */
+    sealed interface Target {
+        record Ready(StanzaOwner owner) implements Target {}
+
+        record Unusable(String why) implements Target {}
+    }
+
     /** @param share hears how much is copied, of 1 */
     private record Job(
-            ServerSettings settings, BackupSpec backups, int repository, BackupType type, Consumer<Double> share) {}
+            ServerSettings settings,
+            BackupSpec backups,
+            int repository,
+            Target target,
+            BackupType type,
+            Consumer<Double> share) {}
 
     /** Fails unless every repository has the backup. */
-    Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress) {
+    Outcome take(ServerSettings settings, List<Target> targets, BackupType type, Consumer<Progress> progress) {
         var backups = settings.cluster().around().backups().orElse(BackupSpec.LOCAL);
         var bytes = ServerFiles.size(home.data());
         var total = Optional.of(bytes * backups.repositories());
-        var jobs = IntStream.rangeClosed(1, backups.repositories())
+        var jobs = IntStream.rangeClosed(1, Math.min(backups.repositories(), targets.size()))
                 .mapToObj(repository -> new Job(
                         settings,
                         backups,
                         repository,
+                        targets.get(repository - 1),
                         type,
                         share -> progress.accept(new Progress((long) ((repository - 1 + share) * bytes), total))))
                 .toList();
@@ -86,10 +99,7 @@ final class BackrestBackup {
     }
 
     private Optional<String> obstacle(Job job) {
-        var words = files.commandIn(
-                job.repository(), job.settings(), "--io-timeout=5", "--log-level-console=off", "stanza-create");
-        return room.lack(job.backups(), job.repository(), expectedBytes(job))
-                .or(() -> failure(outcome(commands.run(words, SHORT_COMMAND), "stanza-create", SHORT_COMMAND)));
+        return room.lack(job.backups(), job.repository(), expectedBytes(job));
     }
 
     /** What a backup adds to a directory, by the last full one there; the first may be as large as the data. */
@@ -114,31 +124,39 @@ final class BackrestBackup {
     }
 
     private Outcome take(Job job) {
+        return switch (job.target()) {
+            case Target.Ready(var owner) -> take(job, owner);
+            case Target.Unusable(var why) -> new Outcome.Failed(why);
+        };
+    }
+
+    private Outcome take(Job job, StanzaOwner owner) {
         var port = job.backups().options().standbyPort();
         if (port.isEmpty()) {
-            return copy(job, job.settings().instance(), List.of());
+            return copy(job, owner, job.settings().instance(), List.of());
         }
         return switch (standby.choose(job.settings(), port.get())) {
-            case BackupStandby.Choice.None(var why) -> fallBack(job, why);
+            case BackupStandby.Choice.None(var why) -> fallBack(job, owner, why);
             case BackupStandby.Choice.Found(var instance, var arguments) -> {
-                var outcome = copy(job, instance, arguments);
-                yield outcome instanceof Outcome.Failed(var why) ? fallBack(job, instance + ": " + why) : outcome;
+                var outcome = copy(job, owner, instance, arguments);
+                yield outcome instanceof Outcome.Failed(var why) ? fallBack(job, owner, instance + ": " + why) : outcome;
             }
         };
     }
 
-    private Outcome fallBack(Job job, String why) {
+    private Outcome fallBack(Job job, StanzaOwner owner, String why) {
         LOG.warn("taking the backup from the primary instead of a standby: {}", why);
-        return copy(job, job.settings().instance(), List.of(annotation(FALLBACK, why)));
+        return copy(job, owner, job.settings().instance(), List.of(annotation(FALLBACK, why)));
     }
 
-    private Outcome copy(Job job, InstanceId source, List<String> arguments) {
+    private Outcome copy(Job job, StanzaOwner owner, InstanceId source, List<String> arguments) {
         var words = new ArrayList<>(files.commandIn(
                 job.repository(),
                 job.settings(),
                 "--repo=" + job.repository(),
                 "--type=" + job.type().word(),
                 annotation(INSTANCE, source.value()),
+                owner.annotation(),
                 "--log-level-console=off",
                 "--log-level-stderr=detail",
                 "--no-log-timestamp",

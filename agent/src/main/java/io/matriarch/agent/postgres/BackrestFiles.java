@@ -51,6 +51,10 @@ record BackrestFiles(Home home) {
     void write(ServerFiles files, ServerSettings settings, BackupSpec backups, Path sockets) throws IOException {
         var text = text(settings, backups, sockets);
         files.directory(directory());
+        new ArchiveGate(home, files).reconfigure(text.ofAll(), () -> write(files, text));
+    }
+
+    private void write(ServerFiles files, BackrestConfiguration text) throws IOException {
         var changes = Files.exists(configuration())
                 && !Files.readString(configuration()).equals(text.ofAll());
         if (changes) {
@@ -59,7 +63,7 @@ record BackrestFiles(Home home) {
         }
         files.configure(configuration(), text.ofAll());
         // The script goes by whether repo2.conf exists.
-        if (backups.repositories() == 2) {
+        if (text.backups().repositories() == 2) {
             files.configure(configuration(1), text.of(1));
             files.configure(configuration(2), text.of(2));
         } else {
@@ -122,7 +126,7 @@ record BackrestFiles(Home home) {
 
     /**
      * PostgreSQL's archive_command: archive-push.sh, or without asynchronous archiving a plain push. Where pgBackRest or disk space is
-     * missing, WAL is dropped so that PostgreSQL keeps running, and the agent reports it. An empty file is the placeholder of a skipped
+     * missing, or the repository is another cluster's ({@link ArchiveGate}), WAL is dropped so that PostgreSQL keeps running, and the agent reports it. An empty file is the placeholder of a skipped
      * timeline ({@link HistoryFiles}): it does not replace a history that the archive has of that number.
      */
     String archiveCommand(ServerSettings settings) {
@@ -133,6 +137,7 @@ record BackrestFiles(Home home) {
                 "command -v %s >/dev/null || exit 0".formatted(PROGRAM),
                 "[ ! -s \"$d/%1$s\" ] || exec sh \"$d/%1$s\" %2$s \"%%p\"".formatted(PUSH_SCRIPT, stanza(settings)),
                 "[ ! -e \"$d/full\" ] || exit 0",
+                "[ ! -e \"$d/read-only-1\" ] || exit 0",
                 "if [ ! -s \"%%p\" ] && %s archive-get %%f \"$d/probed-history\"; then exit 0; fi".formatted(program),
                 "exec %s archive-push \"%%p\"".formatted(program));
     }

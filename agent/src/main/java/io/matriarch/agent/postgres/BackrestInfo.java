@@ -47,7 +47,15 @@ final class BackrestInfo {
         var stanza = document.path(0);
         var archives = new ArrayList<Archive>();
         stanza.path("db").forEach(system -> archives.add(archive(stanza, system)));
-        return new Stanza(archives, problem(stanza));
+        return new Stanza(archives, problem(stanza), owner(stanza));
+    }
+
+    private static Optional<StanzaOwner> owner(JsonNode stanza) {
+        return stanza.path("backup")
+                .valueStream()
+                .flatMap(backup -> Stream.of(StanzaOwner.TAKEN_BY, StanzaOwner.TAKEN_OVER_BY)
+                        .flatMap(key -> annotation(backup, key).flatMap(value -> StanzaOwner.parse(key, value)).stream()))
+                .max(StanzaOwner.PRECEDENCE);
     }
 
     private static Archive archive(JsonNode stanza, JsonNode system) {

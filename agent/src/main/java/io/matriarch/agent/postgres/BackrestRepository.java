@@ -38,6 +38,10 @@ final class BackrestRepository {
         return name;
     }
 
+    Path configuration() {
+        return configuration;
+    }
+
     /** 1 or 2, of one that is declared. */
     int number() {
         return name.equals("repo2") ? 2 : 1;

@@ -2,6 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.internal.BackrestOptions;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes what is past its retention: only after a sound backup, and not while a backup is being restored. */
+/** Deletes what is past its retention: only in a stanza that this cluster owns, only after a sound backup, and not while a backup is being restored. */
 final class BackupExpiry {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
@@ -28,13 +28,22 @@ final class BackupExpiry {
     /** The orchestrator repeats a hold; this covers its restart. */
     private static final Duration HOLD = Duration.ofMinutes(30);
 
+    /** So many full backups expire nothing after a major upgrade or its rollback. Each takes one, and the agent may have asked for one too. */
+    private static final int FIRST_FULL_BACKUPS = 2;
+
+    /** Reads the repository again, because it can be taken over during a backup or a hold. */
+    interface OwnerCheck {
+        boolean stillOwns() throws IOException;
+    }
+
+    private record Due(List<String> command, OwnerCheck check) {}
+
     private final Ticker ticker;
 
     /** pgBackRest runs no backup beside an expiry. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** With the command for each. */
-    private final Map<BackrestRepository, List<String>> due = new ConcurrentHashMap<>();
+    private final Map<BackrestRepository, Due> due = new ConcurrentHashMap<>();
 
     private volatile Deadline held;
     private volatile boolean running;
@@ -77,26 +86,34 @@ final class BackupExpiry {
     }
 
     /** pgBackRest counts a damaged full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
-    void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared) {
-        var options = BackrestOptions.repository(declared, repository.number());
-        var full = stanza.archives().stream()
-                .flatMap(archive -> archive.backups().stream())
-                .filter(stored -> stored.backup().type() == BackupType.FULL)
-                .toList();
+    void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared, OwnerCheck check) {
+        var retention = Retention.of(BackrestOptions.repository(declared, repository.number()));
+        var full = stanza.backups().filter(BackupExpiry::isFull).toList();
         var damaged = full.stream().filter(SystemArchive.StoredBackup::damaged).count();
-        var byTime = "time".equals(options.get("retention-full-type"));
-        if (!"n".equals(declared.options().global().get("expire-auto"))
-                && !(byTime && full.getLast().damaged())) {
-            due.put(
-                    repository,
-                    byTime || damaged == 0
-                            ? List.of("expire")
-                            : List.of(
-                                    "--repo1-retention-full="
-                                            + (Long.parseLong(Objects.requireNonNull(options.get("retention-full")))
-                                                    + damaged),
-                                    "expire"));
+        if (!BackrestOptions.expires(declared)
+                || (retention.byDays() && full.getLast().damaged())
+                || followsAnotherSystem(stanza)) {
+            return;
         }
+        var raised = Math.min(Retention.UNLIMITED, retention.full() + damaged);
+        due.put(
+                repository,
+                new Due(
+                        retention.byDays() || damaged == 0
+                                ? List.of("expire")
+                                : List.of("--repo1-retention-full=" + raised, "expire"),
+                        check));
+    }
+
+    /** pgBackRest begins another archive for each upgrade and each rollback, and would count their backups like any others. */
+    private static boolean followsAnotherSystem(Stanza stanza) {
+        var own = stanza.current().map(Stanza.Archive::backups).orElse(List.of());
+        return stanza.backups().count() > own.size()
+                && own.stream().filter(stored -> isFull(stored) && !stored.damaged()).count() <= FIRST_FULL_BACKUPS;
+    }
+
+    private static boolean isFull(SystemArchive.StoredBackup stored) {
+        return stored.backup().type() == BackupType.FULL;
     }
 
     /** Catches up after a hold, without blocking. */
@@ -121,7 +138,9 @@ final class BackupExpiry {
             var repository = command.getKey();
             if (held.hasPassed()) {
                 try {
-                    repository.run(TIMEOUT, command.getValue());
+                    if (command.getValue().check().stillOwns()) {
+                        repository.run(TIMEOUT, command.getValue().command());
+                    }
                     due.remove(repository);
                 } catch (IOException e) {
                     failure = Optional.of(

@@ -30,6 +30,11 @@ public interface Backups {
     /** Copies a running primary into the repository; what is too old by then is deleted from it. */
     Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress);
 
+    /** Makes this cluster the owner of its repositories, and takes a full backup that expires nothing. */
+    default Outcome takeOver(ServerSettings settings, Consumer<Progress> progress) {
+        return new Outcome.Failed("this kind of repository cannot be taken over");
+    }
+
     /** Deletes what that restore has made beside the data directory, if anything. */
     default void discard(OperationId restore) {}
 

@@ -157,6 +157,7 @@ final class Installation {
 
     private void configure(ServerSettings settings, StartAs role, String waitsFor, boolean delays) throws IOException {
         certify(settings);
+        new OwnerId(home, files).repeatInData(settings.instance().cluster());
         var configuration = configuration(settings, waitsFor, delays);
         // libpq reads it at every connection: a WAL receiver that is just coming up gets to nobody any more.
         if (role instanceof StartAs.StandbyOfNobody) {

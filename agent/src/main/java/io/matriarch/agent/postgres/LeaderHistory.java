@@ -1,12 +1,14 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.runtime.Ticker;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -267,6 +269,21 @@ final class LeaderHistory implements AutoCloseable {
                 })
                 .toOptional()
                 .flatMap(part -> part);
+    }
+
+    /** The {@link OwnerId} in its data directory; empty when it does not answer. */
+    Optional<String> ownerId(ClusterName cluster) {
+        return sql.ask(ANSWER, connection -> {
+                    try (var statement = connection.prepareStatement(
+                            "SELECT pg_catalog.pg_read_binary_file(?, 0::bigint, 100::bigint, true)")) {
+                        statement.setString(1, OwnerId.nameInData(cluster));
+                        try (var row = statement.executeQuery()) {
+                            var bytes = row.next() ? row.getBytes(1) : null;
+                            return bytes == null ? OwnerId.ORIGINAL : new String(bytes, StandardCharsets.UTF_8).strip();
+                        }
+                    }
+                })
+                .toOptional();
     }
 
     @Override

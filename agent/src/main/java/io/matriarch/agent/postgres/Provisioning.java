@@ -39,6 +39,7 @@ final class Provisioning {
     private final DataReplacement replacement;
     private final BackrestRestore restore;
     private final WalVolume walVolume;
+    private final OwnerId owner;
 
     /** A replica from a backup that has not come to stream may lack WAL that no archive has; the next attempt copies a member. */
     private volatile boolean backupWasTried;
@@ -61,6 +62,7 @@ final class Provisioning {
         restore = new BackrestRestore(
                 home, account, new RestoreSources(new Repositories(home, account, Ticker.system()), inspection));
         walVolume = new WalVolume(home.data(), files);
+        owner = new OwnerId(home, files);
     }
 
     Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress) throws IOException {
@@ -81,6 +83,9 @@ final class Provisioning {
             discard(fresh, wal.stream().toList());
             return outcome;
         }
+        if (settings.former().isPresent()) {
+            owner.succeed();
+        }
         replacement.replaceBy(fresh, there, stamp);
         installation.configure(settings, new StartAs.Primary());
         LOG.info("initialized a new data directory");
@@ -90,6 +95,7 @@ final class Provisioning {
     private Outcome initialize(
             ServerSettings settings, Origin origin, DataDirectory.Absent there, Consumer<Progress> progress)
             throws IOException {
+        owner.renew();
         installation.configureBackups(settings);
         var outcome = restore.make(settings, origin.cluster(), FIRST, origin.restoration(), progress);
         if (outcome instanceof Outcome.Done) {
@@ -135,18 +141,33 @@ final class Provisioning {
                         && Programs.find(home.binDirectories(), version) instanceof Programs.Search.Found(var found)
                 ? found
                 : programs;
-        var outcome = fromBackup(settings, theirs, fresh, stamp, progress)
+        var outcome = fromBackup(settings, source, theirs, fresh, stamp, progress)
                 ? new Outcome.Done()
                 : fromMember(source, settings, matching, locations, stamp, progress);
         if (outcome instanceof Outcome.Done) {
+            identify(settings, source, fresh);
             replacement.replaceBy(fresh, there, stamp);
             forgetDamage();
         }
         return outcome;
     }
 
+    /** A standby cluster is a copy of its upstream. Two sites are not: only one of them is writable, so they may share a stanza. */
+    private void identify(ServerSettings settings, Upstream source, Path fresh) throws IOException {
+        if (settings.isMember(source) || (settings.isOtherSite(source) && owner.read().isEmpty())) {
+            owner.inherit(fresh, settings.instance().cluster());
+        } else {
+            owner.renewIfAbsent();
+        }
+    }
+
     private boolean fromBackup(
-            ServerSettings settings, Fitness.Past source, Path fresh, String stamp, Consumer<Progress> progress)
+            ServerSettings settings,
+            Upstream source,
+            Fitness.Past past,
+            Path fresh,
+            String stamp,
+            Consumer<Progress> progress)
             throws IOException {
         var cluster = settings.cluster();
         if (backupWasTried
@@ -157,11 +178,23 @@ final class Provisioning {
             return false;
         }
         backupWasTried = true;
+        Optional<String> id;
+        try (var history = comparison.historyOf(source)) {
+            id = settings.isMember(source) || settings.isOtherSite(source)
+                    ? history.ownerId(settings.instance().cluster())
+                    : Optional.of(OwnerId.ORIGINAL);
+        }
+        if (id.isEmpty()) {
+            LOG.warn("pg_clone_from is backup, but falling back to pg_basebackup: {} did not answer", source.instance());
+            return false;
+        }
         installation.configureBackups(settings);
-        if (restore.asReplica(settings.instance(), source, fresh, progress) instanceof Outcome.Failed(var why)) {
+        if (restore.asReplica(settings.instance(), past, fresh, progress) instanceof Outcome.Failed(var why)) {
             LOG.warn("pg_clone_from is backup, but falling back to pg_basebackup: {}", why);
             return false;
         }
+        // The backup may have been taken by the cluster that this one is a copy of.
+        files.write(fresh.resolve(OwnerId.nameInData(settings.instance().cluster())), id.get() + "\n");
         walVolume.moveOut(fresh, settings, stamp);
         return true;
     }
@@ -219,6 +252,7 @@ final class Provisioning {
 
     void deleteAll() throws IOException {
         replacement.deleteAll();
+        owner.retire();
         forgetDamage();
     }
 

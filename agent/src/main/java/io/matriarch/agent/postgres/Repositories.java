@@ -82,13 +82,8 @@ final class Repositories {
                     .distinct()
                     .sorted()
                     .toList()) {
-                var own = lines.stream().flatMap(line -> asOnly(number, line)).toList();
-                var file = directory.resolve("%08x.conf"
-                        .formatted(own.stream()
-                                .filter(LOCATION.asMatchPredicate())
-                                .sorted()
-                                .toList()
-                                .hashCode()));
+                var own = linesOf(number, lines);
+                var file = fileOf(backrest, own);
                 files.configure(file, String.join("\n", own) + "\n");
                 Files.setLastModifiedTime(file, Files.getLastModifiedTime(backrest.configuration()));
                 names.put(file, "repo" + number);
@@ -100,6 +95,17 @@ final class Repositories {
                             _ -> new BackrestRepository(entry.getValue(), entry.getKey(), cluster, commands)))
                     .toList();
         }
+    }
+
+    /** The lines of pgbackrest.conf with only that repository, as repository 1. */
+    static List<String> linesOf(String number, List<String> lines) {
+        return lines.stream().flatMap(line -> asOnly(number, line)).toList();
+    }
+
+    /** The file for those lines, which is named by the location of their repository. */
+    static Path fileOf(BackrestFiles backrest, List<String> lines) {
+        var location = lines.stream().filter(LOCATION.asMatchPredicate()).sorted().toList();
+        return backrest.directory().resolve("repositories/%08x.conf".formatted(location.hashCode()));
     }
 
     private static Stream<String> asOnly(String number, String line) {
@@ -119,6 +125,7 @@ final class Repositories {
                 if (names.size() < most) {
                     names.put(file, "former-" + file.getFileName().toString().replace(".conf", ""));
                 } else {
+                    Files.deleteIfExists(ArchiveGate.ownerFile(file));
                     Files.delete(file);
                 }
             }

@@ -5,6 +5,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.backup.SystemArchive.StoredBackup;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a repository has under the name of a cluster. One that was built anew under the same name is another system; pgBackRest keeps what
@@ -12,8 +13,9 @@ import java.util.Optional;
  *
  * @param archives one for each system, oldest first; WAL comes into the last
  * @param trouble why nothing more is known
+ * @param owner empty if no backup names one
  */
-record Stanza(List<Archive> archives, Optional<String> trouble) {
+record Stanza(List<Archive> archives, Optional<String> trouble, Optional<StanzaOwner> owner) {
 
     Stanza {
         archives = List.copyOf(archives);
@@ -40,7 +42,12 @@ record Stanza(List<Archive> archives, Optional<String> trouble) {
 
     /** Of which nothing is known but why. */
     static Stanza troubled(String trouble) {
-        return new Stanza(List.of(), Optional.of(trouble));
+        return new Stanza(List.of(), Optional.of(trouble), Optional.empty());
+    }
+
+    /** Those of all systems. */
+    Stream<StoredBackup> backups() {
+        return archives.stream().flatMap(archive -> archive.backups().stream());
     }
 
     /** The one into which WAL comes. */

@@ -11,6 +11,7 @@ use() { # REPOSITORY
     [ -e "$directory/repo2.conf" ] || config=$directory/pgbackrest.conf
     spool=$directory/spool/$1/archive/$stanza/out
     locks=$directory/lock/$1
+    read_only=$directory/read-only-$1
 }
 
 backrest() { pgbackrest --config="$config" --stanza="$stanza" "$@"; }
@@ -46,8 +47,9 @@ is_backlogged() {
     [ -e "$1" ]
 }
 
-# The agent creates "full" when a repository would fill a disk of PostgreSQL's.
+# The agent creates "full" when a repository would fill a disk of PostgreSQL's, and "read-only-N" for one that is another cluster's.
 is_suspended() {
+    [ ! -e "$read_only" ] || return 0
     [ -e "$directory/full" ] || return 1
     [ -e "$directory/repo2.conf" ] || return 0
     ! grep -q '^repo.-type=' "$config" || return 1

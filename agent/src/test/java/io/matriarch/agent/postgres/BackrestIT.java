@@ -130,7 +130,7 @@ class BackrestIT {
                     .as("the former may still be in use elsewhere")
                     .contains(
                             "belongs to another cluster named pg-herd (system identifier " + former.orElseThrow(),
-                            "stanza-upgrade");
+                            "matriarch take-over pg-herd");
             var rebuilt = after(leader.settings(), former);
             var seen = backups(leader).look(rebuilt, true);
             assertThat(seen.trouble()).isEmpty();

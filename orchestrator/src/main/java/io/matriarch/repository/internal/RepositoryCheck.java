@@ -10,8 +10,11 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.internal.BackrestOptions;
 import io.matriarch.protocol.internal.BackrestVersion;
+import io.matriarch.protocol.internal.backup.Retention;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,12 +48,27 @@ public record RepositoryCheck(
 
     private static final int LONGEST_REASON = 400;
 
-    public record Probe(NodeProfile host, int repository, Secret configuration) {}
+    public record Probe(NodeProfile host, int repository, Secret configuration) {
+
+        /** The repository of a copy may be its source's, where not even a test file is written. */
+        public boolean mayWrite() {
+            return host.settings().inside().origin().isEmpty();
+        }
+    }
 
     public record Result(Probe probe, RepositoryHosts.Reply reply) {}
 
-    /** @param replacesArchiveCommand whether a server archives by a command that is not Matriarch's */
-    public record Verdict(List<InventoryError> errors, List<String> notices, boolean replacesArchiveCommand) {}
+    /**
+     * What the replies mean.
+     *
+     * @param replacesArchiveCommand whether a server archives by a command that is not Matriarch's
+     * @param destroys the backups that the declared retention deletes, unless the present one deletes the same
+     */
+    public record Verdict(
+            List<InventoryError> errors,
+            List<String> notices,
+            boolean replacesArchiveCommand,
+            List<Destruction> destroys) {}
 
     /** From all hosts where something changes, and otherwise from new ones: a store that is down blocks no unrelated change. */
     public List<Probe> probes() {
@@ -85,6 +103,7 @@ public record RepositoryCheck(
 
     private boolean changes(int repository) {
         return newSecrets.contains(repository)
+                || (BackrestOptions.expires(backups) && !before().map(BackrestOptions::expires).orElse(true))
                 || !before().map(old -> options(old, repository)).equals(Optional.of(options(backups, repository)));
     }
 
@@ -104,7 +123,8 @@ public record RepositoryCheck(
     }
 
     /** @param file the inventory's name, for the errors */
-    public Verdict judge(String file, List<Result> results) {
+    public Verdict judge(String file, List<Result> results, Instant now) {
+        var destroys = new LinkedHashSet<Destruction>();
         var errors = new TreeMap<Integer, InventoryError>();
         var notices = new LinkedHashSet<String>();
         var tried = results.stream()
@@ -121,6 +141,7 @@ public record RepositoryCheck(
             switch (result.reply()) {
                 case RepositoryHosts.Reply.Tried reply -> {
                     archives |= reply.archives();
+                    destroys.addAll(expiring(repository, reply.backups(), now));
                     reply.version()
                             .flatMap(BackrestVersion::parse)
                             .flatMap(version -> version.limitation(backups))
@@ -141,7 +162,25 @@ public record RepositoryCheck(
         return new Verdict(
                 List.copyOf(errors.values()),
                 List.copyOf(notices),
-                archives && present.isPresent() && before().isEmpty());
+                archives && present.isPresent() && before().isEmpty(),
+                List.copyOf(destroys));
+    }
+
+    /** A new copy expires nothing before a takeover, which has a plan of its own. */
+    private List<Destruction> expiring(int repository, List<Retention.Stored> stored, Instant now) {
+        var location = BackrestOptions.location(backups, repository);
+        var inside = declared.settings().inside();
+        var isCopy = inside.origin().isPresent() || inside.upstream().isPresent();
+        if ((present.isEmpty() && isCopy && !location.isEmpty()) || !BackrestOptions.expires(backups)) {
+            return List.of();
+        }
+        return Retention.of(BackrestOptions.repository(backups, repository))
+                .destroys(
+                        "repo" + repository,
+                        stored,
+                        before().filter(BackrestOptions::expires)
+                                .flatMap(old -> BackrestOptions.retentionAt(old, location)),
+                        now);
     }
 
     private Optional<String> obstacle(Probe probe, RepositoryHosts.Reply.Tried reply) {

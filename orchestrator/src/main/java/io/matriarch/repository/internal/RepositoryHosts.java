@@ -2,6 +2,8 @@ package io.matriarch.repository.internal;
 
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.Retention;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -15,8 +17,19 @@ public interface RepositoryHosts {
          * @param info the JSON of {@code pgbackrest info}
          * @param archives whether PostgreSQL there has an archive_command that does something
          */
-        record Tried(Optional<String> version, Optional<String> error, Optional<String> info, boolean archives)
-                implements Reply {}
+        record Tried(
+                Optional<String> version,
+                Optional<String> error,
+                Optional<String> info,
+                boolean archives,
+                List<Retention.Stored> backups)
+                implements Reply {
+
+            /** Of a repository without backups. */
+            public Tried(Optional<String> version, Optional<String> error, Optional<String> info, boolean archives) {
+                this(version, error, info, archives, List.of());
+            }
+        }
 
         record Unreachable(String why) implements Reply {}
     }

@@ -47,8 +47,7 @@ record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
     }
 
     PostgresServer.Outcome backup(BackupType type) {
-        return new BackrestBackup(primary().home(), Herd.account(), Ticker.system())
-                .take(primary().settings(), type, _ -> {});
+        return new Backrest(primary().home(), Herd.account(), Ticker.system()).take(primary().settings(), type, _ -> {});
     }
 
     String backrest(int repository, String... words) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.protocol.internal.BackrestVersion;
+import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.repository.internal.RepositoryCheck;
 import io.matriarch.ssh.LocalRepositoryHosts;
@@ -77,6 +78,28 @@ final class RemoteStoresIT {
                 .isEmpty();
     }
 
+    @Test
+    void aPlanNamesTheBackupsThatPgBackRestThenExpires() throws Exception {
+        var path = "path: " + stores.directory + "/kept";
+        try (var cluster = BackedUpHerd.of(stores, repository(path))) {
+            for (var type : List.of(BackupType.FULL, BackupType.INCR, BackupType.FULL, BackupType.FULL)) {
+                Herd.assertDone(cluster.backup(type));
+            }
+            var before = cluster.backups(1).findValuesAsText("label");
+
+            var plan = verdict(repository(path + ", retention_full: 2")).destroys();
+            cluster.backrest(1, "--repo1-retention-full=2", "expire");
+
+            assertThat(cluster.backups(1).findValuesAsText("label")).isEqualTo(before.subList(2, 4));
+            assertThat(plan)
+                    .extracting(Destruction::what)
+                    .containsExactly(
+                            "backup %s in repo1 (with %s), after the next backup"
+                                    .formatted(before.get(0), before.get(1)),
+                            "backup %s in repo1, after the next full backup".formatted(before.get(2)));
+        }
+    }
+
     private void backsUpAndRestores(String store, String denial) throws Exception {
         var declared = repository(store + ", block: y, cipher_type: aes-256-cbc, cipher_pass: hunter2");
         assertThat(refusal(declared)).isEmpty();
@@ -115,6 +138,10 @@ final class RemoteStoresIT {
     }
 
     private String refusal(String variable) throws IOException, InterruptedException {
+        return verdict(variable).errors().stream().map(InventoryError::rule).collect(Collectors.joining());
+    }
+
+    private RepositoryCheck.Verdict verdict(String variable) throws IOException, InterruptedException {
         var declared = Inventories.orders(variable);
         var check = new RepositoryCheck(
                 declared.spec(),
@@ -122,7 +149,6 @@ final class RemoteStoresIT {
                 declared.backupSecrets(),
                 Optional.empty(),
                 List.of());
-        return new LocalRepositoryHosts(Herd.account(), stores.directory)
-                .judge(check).errors().stream().map(InventoryError::rule).collect(Collectors.joining());
+        return new LocalRepositoryHosts(Herd.account(), stores.directory).judge(check);
     }
 }

@@ -15,18 +15,30 @@ import java.util.Optional;
  * @param trouble why there may be no new backup, or no WAL comes in
  * @param goesOnFrom the WAL file before which others are missing that nobody has any more: what was written since can be restored from a
  *     new backup only
+ * @param unarchived true if a primary owns none of its repositories, or has taken them over and archived no WAL yet; absent otherwise
  */
 public record ArchiveReport(
         List<Backup> backups,
         Optional<String> archivedUpTo,
         Optional<String> trouble,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived) {
 
     /** Reports are sent all the time. */
     public static final int MOST_BACKUPS = 50;
 
     public ArchiveReport {
         backups = List.copyOf(backups.subList(Math.max(0, backups.size() - MOST_BACKUPS), backups.size()));
+        unarchived = unarchived.filter(Boolean::booleanValue);
+    }
+
+    /** Of a cluster that owns its repository. */
+    public ArchiveReport(
+            List<Backup> backups,
+            Optional<String> archivedUpTo,
+            Optional<String> trouble,
+            Optional<String> goesOnFrom) {
+        this(backups, archivedUpTo, trouble, goesOnFrom, Optional.empty());
     }
 
     /** An archive in which nothing is missing. */

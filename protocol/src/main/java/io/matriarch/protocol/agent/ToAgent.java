@@ -171,6 +171,8 @@ public sealed interface ToAgent {
         /** Copy what has changed since the last backup. */
         BACKUP_INCR,
         /** Make data of another time from a backup, beside the server, which goes on. */
-        RESTORE
+        RESTORE,
+        /** Make the cluster the owner of its repositories, and take a full backup. */
+        TAKE_OVER
     }
 }

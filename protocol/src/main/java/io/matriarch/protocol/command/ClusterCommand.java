@@ -38,7 +38,7 @@ public sealed interface ClusterCommand {
             case Unsupported c -> c.name();
             case UpgradeMajor c -> "major-upgrade";
             case Reinit c -> "reinit";
-            case Backup c -> "backup";
+            case Backup c -> c.takeover().isPresent() ? "take-over" : "backup";
             case Restore c -> "restore";
             case StartJob c -> c.work().word();
             case Rotate c -> "rotate";
@@ -131,8 +131,20 @@ public sealed interface ClusterCommand {
         }
     }
 
-    /** Take a backup of the leader. */
-    record Backup(BackupType type) implements ClusterCommand {}
+    /**
+     * Take a backup of the leader.
+     *
+     * @param takeover if present, the cluster first takes its repositories over, and the backup is full; it says what they hold, for the journal
+     */
+    record Backup(
+            BackupType type,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> takeover) implements ClusterCommand {
+
+        /** Into repositories that the cluster owns already. */
+        public Backup(BackupType type) {
+            this(type, Optional.empty());
+        }
+    }
 
     /**
      * Lead on with data of another time. It is made beside the server, which goes on meanwhile.

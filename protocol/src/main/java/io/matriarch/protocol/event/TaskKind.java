@@ -19,7 +19,9 @@ public enum TaskKind {
     /** What has changed since the last backup is. */
     BACKUP_INCR,
     /** Data of another time is made from a backup beside the server, which goes on. In the end it takes the place of the server's. */
-    RESTORE;
+    RESTORE,
+    /** The cluster becomes the owner of its repositories, and a full backup is taken. */
+    TAKE_OVER;
 
     /** The word for it in messages. */
     public String word() {
@@ -31,13 +33,14 @@ public enum TaskKind {
             case BACKUP_DIFF -> "differential backup";
             case BACKUP_INCR -> "incremental backup";
             case RESTORE -> "restore";
+            case TAKE_OVER -> "repository takeover";
         };
     }
 
     /** Whether the instance is gone from the cluster afterwards. */
     public boolean removes() {
         return switch (this) {
-            case RESTART, REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE -> false;
+            case RESTART, REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER -> false;
             case REMOVE, REMOVE_WITH_DATA -> true;
         };
     }
@@ -46,7 +49,7 @@ public enum TaskKind {
     public boolean isBackup() {
         return switch (this) {
             case RESTART, REINIT, REMOVE, REMOVE_WITH_DATA, RESTORE -> false;
-            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR -> true;
+            case BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, TAKE_OVER -> true;
         };
     }
 

@@ -2,11 +2,14 @@ package io.matriarch.protocol.internal;
 
 import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.S3Spec;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** A {@link BackupSpec} as options of pgBackRest. The agent writes them to its files, and {@code apply} tries them first. */
 public final class BackrestOptions {
@@ -41,6 +44,22 @@ public final class BackrestOptions {
             options.putIfAbsent("path", REMOTE_PATH);
         }
         return options;
+    }
+
+    /** The options that say where repository 1 or 2 is; none for one in the instance's directory. */
+    public static SortedMap<String, String> location(BackupSpec backups, int repository) {
+        var options = repository(backups, repository);
+        options.keySet().removeIf(name -> !name.matches("path|.*-(account|bucket|container|endpoint|host|port)"));
+        options.computeIfPresent("path", (_, path) -> path.replaceFirst("/$", ""));
+        return options;
+    }
+
+    /** The retention of the repository that is at that {@link #location}, if one is. */
+    public static Optional<Retention> retentionAt(BackupSpec backups, SortedMap<String, String> location) {
+        return IntStream.rangeClosed(1, backups.repositories())
+                .filter(number -> location(backups, number).equals(location))
+                .mapToObj(number -> Retention.of(repository(backups, number)))
+                .findFirst();
     }
 
     private static SortedMap<String, String> first(BackupSpec backups) {
@@ -96,6 +115,11 @@ public final class BackrestOptions {
         options.remove("block");
         secrets(secrets, repository).forEach((name, secret) -> options.put(name, secret.value()));
         return options;
+    }
+
+    /** False where {@code expire_auto} leaves the expiry to the operator. */
+    public static boolean expires(BackupSpec backups) {
+        return !"n".equals(backups.options().global().get("expire-auto"));
     }
 
     public static boolean wantsBlocks(BackupSpec backups, int repository) {

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param directory of the repository: in the bucket, or on each node, there its own unless it is shared, and below the instance's
  *     directory when absent
- * @param retainedFull for how many full backups, or for how many days, backups are kept, with the WAL that they need
+ * @param retainedFull for how many full backups, or for how many days, backups are kept, with the WAL that they need; 9999999 keeps all
  * @param retainedByDays whether {@code retainedFull} counts days
  * @param schedule when one is taken by itself, beside the first
  * @param s3 where the repository is, unless it is on the nodes

@@ -78,6 +78,11 @@ public record Interior(
         return new Interior(privileges, farewells, access, origin, upstream, Optional.of(other), replicator);
     }
 
+    /** The same in a cluster that archives, whatever {@code pg_pitr.archive} has said. */
+    public Interior archiving() {
+        return new Interior(privileges, farewells, access, origin.map(Origin::archiving), upstream, tuning, replicator);
+    }
+
     Interior asDated(Interior before) {
         return new Interior(
                 privileges,
@@ -88,7 +93,8 @@ public record Interior(
                                 .orElse(one))
                         .toList(),
                 access,
-                before.origin,
+                // An inventory can turn archiving on, but an older one must not turn it off again.
+                before.origin.map(first -> origin.map(Origin::archives).orElse(true) ? first.archiving() : first),
                 upstream,
                 tuning,
                 replicator);

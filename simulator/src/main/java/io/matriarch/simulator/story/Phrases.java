@@ -169,7 +169,7 @@ final class Phrases {
         return switch (command) {
             case ClusterCommand.Restart(var instance) -> "restart of " + instance;
             case ClusterCommand.Reinit(var instance) -> "reinit of " + instance;
-            case ClusterCommand.Backup(var type) -> type.word() + " backup";
+            case ClusterCommand.Backup backup -> backup.type().word() + " backup";
             case ClusterCommand.Restore restore ->
                 "restore to " + restore.restoration().sentence();
             case ClusterCommand.RemoveInstance(var instance, var _) -> "removal of " + instance;

@@ -33,6 +33,9 @@ public final class JobDirectives {
                                 && member.task()
                                         .flatMap(InstanceTask::restoration)
                                         .isPresent());
+        // Until an upgrade is confirmed, its rollback may need the backups from before it.
+        var upgrades = state.majorUpgrade().isPresent()
+                && state.settings().around().backups().isPresent();
         var primary = state.leader()
                 .map(leader -> context.seen().node(leader.instance()).storage().integrityOrNone())
                 .orElse(IntegrityReport.NONE);
@@ -47,7 +50,7 @@ public final class JobDirectives {
                     own,
                     own.isEmpty() ? List.of() : primary.prepared(),
                     state.isLedBy(id) ? working : List.of(),
-                    state.isLedBy(id) && restores,
+                    state.isLedBy(id) && (restores || upgrades),
                     damaged.stream()
                             .filter(backup -> backup.isOf(id) && !state.isLedBy(id))
                             .toList());

@@ -1,0 +1,73 @@
+package io.matriarch.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterReconfigured;
+import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.spec.BackupSpec;
+import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.RecoveryTarget;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.testing.Scene;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StanzaTakeoverTest {
+
+    private static final ClusterCommand TAKE_OVER =
+            new ClusterCommand.Backup(BackupType.FULL, Optional.of("its WAL is a day old"));
+
+    private static ClusterSettings copy(boolean archive) {
+        var origin = new Origin(Scene.CLUSTER, Restoration.to(new RecoveryTarget.EndOfWal()), Optional.of(archive));
+        return Scene.declaration()
+                .settings()
+                .withPeriphery(Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL)))
+                .withInterior(new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin)));
+    }
+
+    private static Scene aSilentCopy() {
+        var scene = Scene.aCluster();
+        return scene.happened(new ClusterReconfigured(copy(false), scene.now()));
+    }
+
+    private static ClusterCommand apply(boolean archive) {
+        return new ClusterCommand.Apply(
+                new ClusterSpec(Scene.CLUSTER, copy(archive), Scene.declaration().instances()));
+    }
+
+    private static boolean archives(Scene scene) {
+        return scene.state().settings().inside().origin().orElseThrow().archives();
+    }
+
+    @Test
+    void aTakeoverIsRecordedAndTheOldInventoryDoesNotTurnArchivingOffAgain() {
+        var scene = aSilentCopy().commanded(TAKE_OVER);
+
+        assertThat(scene.recorded().getLast()).isInstanceOfSatisfying(InstanceTaskStarted.class, started -> {
+            assertThat(started.kind()).isEqualTo(TaskKind.TAKE_OVER);
+            assertThat(started.reason()).contains("its WAL is a day old");
+        });
+        assertThat(archives(scene.commanded(apply(false)))).isTrue();
+    }
+
+    @Test
+    void anInventoryCanTurnArchivingOn() {
+        var scene = aSilentCopy();
+
+        assertThat(archives(scene.commanded(apply(false)))).isFalse();
+        assertThat(archives(scene.commanded(apply(true)))).isTrue();
+    }
+
+    @Test
+    void aClusterWithoutBackupsTakesNothingOver() {
+        assertThat(Scene.aCluster().decide(TAKE_OVER)).isInstanceOf(Decision.Refused.class);
+    }
+}
