@@ -82,7 +82,9 @@ class OpenApiTest {
         if (operation.template().contains("{token}")) {
             api.post("/v1/tokens", "{\"name\":\"alice\"}");
         }
-        if (operation.template().contains("/restore") || operation.template().endsWith("/recovery")) {
+        if (operation.template().contains("/restore")
+                || operation.template().contains("/take-over")
+                || operation.template().endsWith("/recovery")) {
             api.clusters.backedUp(TestApi.ONE, Instant.parse("2026-01-02T01:00:00Z"));
         }
         if (operation.template().contains("/branches")) {
