@@ -27,6 +27,8 @@ export interface Answer {
   events: Event[];
   /** Present if etcd does not have a pause yet, so that agents may still fail over by themselves. */
   warning?: string;
+  /** Only in a dry run: what the command would delete, overwrite or give up; empty if nothing. */
+  destroys?: Destruction[];
 }
 
 /** A cluster of the inventory, and the answer to its command. */
@@ -52,6 +54,8 @@ export interface ApplyAnswer {
   clusters: AppliedCluster[];
   /** Present if clusters remain to be applied: repeat the request with this as `after`. */
   continueAfter?: string;
+  /** What the command deletes, overwrites or gives up; empty if nothing. */
+  destroys?: Destruction[];
 }
 
 /** A remark on the inventory that is not an error. */
@@ -238,6 +242,15 @@ export interface Decision {
   inputs_recorded: boolean;
 }
 
+/** One thing that a command would delete, overwrite or give up. */
+export interface Destruction {
+  /** The cluster whose plan this is. */
+  cluster: ClusterName;
+  kind: "wal" | "data-directory" | "database" | "role" | "schema" | "extension" | "password" | "slot" | "backup" | "setting" | "file" | "etcd-member";
+  /** The object, in words. */
+  what: string;
+}
+
 /** One part in which the two states differ. */
 export interface Difference {
   /** A JSON pointer. */
@@ -335,7 +348,7 @@ export interface FailoverRequest {
 /** A condition that would prevent or impair a failover or a restore. */
 export interface Finding {
   code: string;
-  /** `critical` if it prevents an automatic failover or the writes after it, else `warning`. */
+  /** `critical` if commits wait, or if it prevents an automatic failover or the writes after it, else `warning`. */
   severity: "critical" | "warning";
   message: string;
 }
@@ -352,6 +365,8 @@ export interface Handover {
   notes: string[];
   /** Absent in a dry run. */
   answer?: Answer;
+  /** What the command deletes, overwrites or gives up; empty if nothing. */
+  destroys?: Destruction[];
 }
 
 /** An event as the sentence that `matriarch events` prints. */
@@ -453,7 +468,7 @@ export type Nothing = Record<string, never>;
 /** An operation in progress. */
 export interface Operation {
   id: string;
-  kind: "bootstrap" | "failover" | "switchover" | "remove-cluster" | "adoption" | "release" | "revocation" | "rolling-restart" | "minor-upgrade" | "major-upgrade" | "major-upgrade-unconfirmed" | "restart" | "reinit" | "remove" | "remove-with-data" | "backup-full" | "backup-diff" | "backup-incr" | "restore";
+  kind: "bootstrap" | "failover" | "switchover" | "remove-cluster" | "adoption" | "release" | "revocation" | "rolling-restart" | "minor-upgrade" | "major-upgrade" | "major-upgrade-unconfirmed" | "restart" | "reinit" | "remove" | "remove-with-data" | "backup-full" | "backup-diff" | "backup-incr" | "restore" | "take-over";
   /** The instance that is promoted, fenced or worked on. */
   instance?: InstanceId;
   startedAt: string;
@@ -509,6 +524,8 @@ export interface Preview {
   /** In quorum mode, the one that would follow once the reachable standbys have detached. */
   decision: Decision;
   warnings: string[];
+  /** What the command deletes, overwrites or gives up; empty if nothing. */
+  destroys?: Destruction[];
 }
 
 /** RFC 9457 problem details. */
@@ -640,6 +657,35 @@ export interface ReplayedBundleSpec {
   sizeBytes?: number;
 }
 
+export interface ReplayedCatalogObject {
+  kind: ReplayedCatalogObjectKind;
+  name: string;
+  database?: string;
+  oid?: number;
+}
+
+export type ReplayedCatalogObjectKind = "EXTENSION" | "SCHEMA" | "DATABASE" | "ROLE";
+
+export interface ReplayedCatalogOrder {
+  openedAt: string;
+  cause: ReplayedCatalogOrderCause;
+  restoredIn?: number;
+  drops: ReplayedCatalogObject[];
+  retries?: ReplayedCatalogOrderRetry[];
+}
+
+export type ReplayedCatalogOrderCause = "CREATION" | "APPLY" | "RESTORE";
+
+export interface ReplayedCatalogOrderRetry {
+  part: string;
+  statement?: string;
+}
+
+export interface ReplayedCatalogState {
+  order?: ReplayedCatalogOrder;
+  lastRepair?: string;
+}
+
 export interface ReplayedClusterSettings {
   rto: string;
   rpoBytes: number;
@@ -686,6 +732,8 @@ export interface ReplayedClusterState {
   handover?: ReplayedHandover;
   majorUpgrade?: ReplayedMajorUpgrade;
   siteSwitch?: ReplayedSiteSwitch;
+  givenUp?: ReplayedGivenUp;
+  catalog?: ReplayedCatalogState;
 }
 
 export interface ReplayedDatabaseDetails {
@@ -773,6 +821,17 @@ export interface ReplayedFarewell {
 }
 
 export type ReplayedFarewellKind = "DATABASE" | "ROLE";
+
+export interface ReplayedGivenUp {
+  system: string;
+  ranges: ReplayedGivenUpRange[];
+}
+
+export interface ReplayedGivenUpRange {
+  first: number;
+  last: number;
+  from: string;
+}
 
 export interface ReplayedHandover {
   operation: string;
@@ -1017,6 +1076,7 @@ export interface ReplayedMetricsSpec {
 export interface ReplayedOrigin {
   cluster: ClusterName;
   restoration: ReplayedRestoration;
+  archive?: boolean;
 }
 
 export interface ReplayedOwnSettings {
@@ -1315,7 +1375,7 @@ export interface ReplayedSuspicion {
   standstills: ReplayedStandstill[];
 }
 
-export type ReplayedTaskKind = "RESTART" | "REINIT" | "REMOVE" | "REMOVE_WITH_DATA" | "BACKUP_FULL" | "BACKUP_DIFF" | "BACKUP_INCR" | "RESTORE";
+export type ReplayedTaskKind = "RESTART" | "REINIT" | "REMOVE" | "REMOVE_WITH_DATA" | "BACKUP_FULL" | "BACKUP_DIFF" | "BACKUP_INCR" | "RESTORE" | "TAKE_OVER";
 
 export interface ReplayedTuningSpec {
   kind: ReplayedTuningSpecKind;
@@ -1413,6 +1473,8 @@ export interface RestorePlan {
   /** What the restore discards, as a sentence. */
   discards: string;
   warnings: string[];
+  /** What the command deletes, overwrites or gives up; empty if nothing. */
+  destroys?: Destruction[];
 }
 
 /** A point-in-time recovery. */
@@ -1669,6 +1731,15 @@ export interface Standstill {
   code: string;
   sentence: string;
   since: string;
+}
+
+/** What a takeover of a cluster's repositories would do. */
+export interface StanzaTakeoverPlan {
+  cluster: ClusterName;
+  /** One sentence for each: the age of its newest WAL. */
+  repositories: string[];
+  /** The backups that the cluster's retention deletes afterwards. */
+  destroys: Destruction[];
 }
 
 /** The state of a cluster after one of its events. */

@@ -185,7 +185,8 @@ final class AgentLoop {
             case Action.LookAtArchive(var id, var settings, var leads) ->
                 beside("archive", () -> inputs.add(new Input.ArchiveSeen(id, look(settings, leads))));
             case Action.Backup(var id, var settings, var type, var takesOver) ->
-                jobs.start("backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type, takesOver))));
+                jobs.start(
+                        "backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type, takesOver))));
             case Action.Restore(var id, var settings, var operation, var restoration) ->
                 jobs.start(
                         "restore",
@@ -312,7 +313,8 @@ final class AgentLoop {
         try {
             var outcome = takesOver
                     ? outlets.backups().takeOver(settings, progress -> inputs.add(new Input.Progressed(id, progress)))
-                    : outlets.backups().take(settings, type, progress -> inputs.add(new Input.Progressed(id, progress)));
+                    : outlets.backups()
+                            .take(settings, type, progress -> inputs.add(new Input.Progressed(id, progress)));
             LOG.info("{} backup: {}", type.word(), AgentStory.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {

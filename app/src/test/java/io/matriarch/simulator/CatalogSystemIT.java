@@ -36,7 +36,9 @@ final class CatalogSystemIT {
 
             var from = cluster.mark();
             sql(cluster, "alter role replicator connection limit 9");
-            cluster.await("the repair", () -> !cluster.events(from, "catalog-repaired").isEmpty());
+            cluster.await(
+                    "the repair",
+                    () -> !cluster.events(from, "catalog-repaired").isEmpty());
 
             assertThat(cluster.succeed("events", cluster.cluster))
                     .containsOnlyOnce("dropped database shop (OID %s)".formatted(shop))
@@ -58,15 +60,18 @@ final class CatalogSystemIT {
         var inventory = OperatedLab.FILES.inventory();
         Files.writeString(
                 inventory,
-                Files.readString(inventory).replace("pg_databases: [", "pg_databases: [ { name: shop, state: absent },"));
+                Files.readString(inventory)
+                        .replace("pg_databases: [", "pg_databases: [ { name: shop, state: absent },"));
         assertThat(cluster.succeed("apply", inventory.toString())).contains("database shop (OID %s)".formatted(shop));
-        assertThat(sql(cluster, "select count(*) from pg_database where datname = 'shop'")).isEqualTo("0");
+        assertThat(sql(cluster, "select count(*) from pg_database where datname = 'shop'"))
+                .isEqualTo("0");
 
         var from = cluster.mark();
         assertThat(cluster.succeed("restore", cluster.cluster, "--time", before, "--dry-run"))
                 .contains("password of role clerk");
         cluster.succeed("restore", cluster.cluster, "--time", before, "--timeout", "3m");
-        cluster.await("the passwords", () -> !cluster.events(from, "catalog-changed").isEmpty());
+        cluster.await(
+                "the passwords", () -> !cluster.events(from, "catalog-changed").isEmpty());
         cluster.awaitHealth();
         assertThat(sql(cluster, SHOP)).isEqualTo(shop);
         assertThat(sql(cluster, VERIFIER)).isNotEqualTo(verifier);
@@ -81,7 +86,9 @@ final class CatalogSystemIT {
         var from = cluster.mark();
         var lost = cluster.primary();
         lost.crash();
-        cluster.await("the failover", () -> !cluster.events(from, "failover-completed").isEmpty());
+        cluster.await(
+                "the failover",
+                () -> !cluster.events(from, "failover-completed").isEmpty());
         lost.boot();
         cluster.awaitHealth();
         cluster.await(
@@ -90,7 +97,8 @@ final class CatalogSystemIT {
                         .anyMatch(row -> row.note().orElse("").contains("differs from the inventory: role clerk")));
         assertThat(sql(cluster, LOGIN)).isEqualTo("f");
 
-        assertThat(cluster.succeed("apply", OperatedLab.FILES.inventory().toString())).contains("repair role clerk");
+        assertThat(cluster.succeed("apply", OperatedLab.FILES.inventory().toString()))
+                .contains("repair role clerk");
         assertThat(sql(cluster, LOGIN)).isEqualTo("t");
     }
 

@@ -1,8 +1,8 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.backup.StanzaTakeover;
+import io.matriarch.cluster.internal.catalog.CatalogDecisions;
 import io.matriarch.cluster.internal.job.JobDecider;
 import io.matriarch.cluster.internal.site.SiteDecider;
 import io.matriarch.failover.CandidateRanking;

@@ -39,8 +39,8 @@ class StanzaTakeoverTest {
     }
 
     private static ClusterCommand apply(boolean archive) {
-        return new ClusterCommand.Apply(
-                new ClusterSpec(Scene.CLUSTER, copy(archive), Scene.declaration().instances()));
+        return new ClusterCommand.Apply(new ClusterSpec(
+                Scene.CLUSTER, copy(archive), Scene.declaration().instances()));
     }
 
     private static boolean archives(Scene scene) {

@@ -189,11 +189,13 @@ final class ApplyResource {
                         state.lifecycle() == Lifecycle.MANAGED && state.leader().isPresent())
                 .forEach(state -> inventory
                         .cluster(state.name())
-                        .map(declared -> CatalogDecisions.wantedDrops(state, declared.spec().settings()))
+                        .map(declared -> CatalogDecisions.wantedDrops(
+                                state, declared.spec().settings()))
                         .filter(wanted -> after.isEmpty() || !wanted.isEmpty())
                         .ifPresent(wanted -> drops.put(state.name(), wanted)));
         var names = List.copyOf(drops.keySet());
-        return Bounded.map(names, DRIFT_CHECKS_AT_ONCE, name -> gateway.drift(name, drops.getOrDefault(name, List.of())))
+        return Bounded.map(
+                        names, DRIFT_CHECKS_AT_ONCE, name -> gateway.drift(name, drops.getOrDefault(name, List.of())))
                 .thenApply(reports -> {
                     var drifts = new TreeMap<ClusterName, DriftReport>();
                     for (var i = 0; i < names.size(); i++) {
@@ -368,8 +370,8 @@ final class ApplyResource {
     private CompletionStage<ApplyBody> carryOut(Draft draft, Attribution by, String after, Instant until) {
         var clusters = new TreeMap<>(draft.inventory().clusters());
         clusters.keySet().removeIf(name -> name.value().compareTo(after) <= 0);
-        var commands =
-                new ApplyCommands(clusters, draft.owners(), draft.drifts(), secrets, gateway, by, draft.etcd(), journal);
+        var commands = new ApplyCommands(
+                clusters, draft.owners(), draft.drifts(), secrets, gateway, by, draft.etcd(), journal);
         return Bounded.map(
                         List.copyOf(clusters.values()),
                         COMMANDS_AT_ONCE,

@@ -93,7 +93,8 @@ final class RiskMetrics {
             case "commits-wait" -> "commits";
             case "slots-not-ready" -> "slots";
             case "condition" -> "condition";
-            case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" -> "backup";
+            case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->
+                "backup";
             case "archive-gap" -> "archive-gap";
             case "drill-failed", "drill-overdue" -> "drill";
             case "page-damage" -> "pages";

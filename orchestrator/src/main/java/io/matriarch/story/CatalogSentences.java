@@ -16,11 +16,10 @@ final class CatalogSentences {
     private CatalogSentences() {}
 
     static String of(CatalogChangeOrdered e) {
-        var what =
-                switch (e.order().cause()) {
-                    case CREATION, APPLY -> "applying the declared roles, databases and privileges";
-                    case RESTORE -> "setting the declared passwords again after the restore";
-                };
+        var what = switch (e.order().cause()) {
+            case CREATION, APPLY -> "applying the declared roles, databases and privileges";
+            case RESTORE -> "setting the declared passwords again after the restore";
+        };
         return what + listed("; dropping ", e.order().drops());
     }
 

@@ -347,8 +347,10 @@ public final class SampleEvents {
                         catalogOrder()
                                 .leaving(List.of(), List.of(new CatalogOrder.Retry("roles", Optional.of("role app")))),
                         at(31)),
-                new CatalogChangeAbandoned("the cluster is being restored", catalogOrder().drops(), at(31)),
-                new CatalogRepaired(ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),
+                new CatalogChangeAbandoned(
+                        "the cluster is being restored", catalogOrder().drops(), at(31)),
+                new CatalogRepaired(
+                        ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),
                 new SystemRestored(operation(32), ONE, new SystemIdentifier("7268616322854375441"), 14, at(31)),
                 new SiteRoleChanged(
                         new SiteRecord(1, SiteRole.DEMOTED, Optional.of(siteToken())),

@@ -139,7 +139,9 @@ final class BackrestBackup {
             case BackupStandby.Choice.None(var why) -> fallBack(job, owner, why);
             case BackupStandby.Choice.Found(var instance, var arguments) -> {
                 var outcome = copy(job, owner, instance, arguments);
-                yield outcome instanceof Outcome.Failed(var why) ? fallBack(job, owner, instance + ": " + why) : outcome;
+                yield outcome instanceof Outcome.Failed(var why)
+                        ? fallBack(job, owner, instance + ": " + why)
+                        : outcome;
             }
         };
     }

@@ -33,7 +33,11 @@ record BackrestConfiguration(
     private String render(List<Integer> repositories) {
         var lines = new ArrayList<String>();
         lines.add("# Written by Matriarch; changes made here are lost.");
-        if (settings.cluster().inside().origin().filter(origin -> !origin.archives()).isPresent()) {
+        if (settings.cluster()
+                .inside()
+                .origin()
+                .filter(origin -> !origin.archives())
+                .isPresent()) {
             lines.add(ArchiveGate.OFF);
         }
         lines.add("[global]");

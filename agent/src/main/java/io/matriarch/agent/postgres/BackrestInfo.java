@@ -54,7 +54,8 @@ final class BackrestInfo {
         return stanza.path("backup")
                 .valueStream()
                 .flatMap(backup -> Stream.of(StanzaOwner.TAKEN_BY, StanzaOwner.TAKEN_OVER_BY)
-                        .flatMap(key -> annotation(backup, key).flatMap(value -> StanzaOwner.parse(key, value)).stream()))
+                        .flatMap(key ->
+                                annotation(backup, key).flatMap(value -> StanzaOwner.parse(key, value)).stream()))
                 .max(StanzaOwner.PRECEDENCE);
     }
 

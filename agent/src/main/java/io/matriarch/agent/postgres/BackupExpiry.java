@@ -109,7 +109,10 @@ final class BackupExpiry {
     private static boolean followsAnotherSystem(Stanza stanza) {
         var own = stanza.current().map(Stanza.Archive::backups).orElse(List.of());
         return stanza.backups().count() > own.size()
-                && own.stream().filter(stored -> isFull(stored) && !stored.damaged()).count() <= FIRST_FULL_BACKUPS;
+                && own.stream()
+                                .filter(stored -> isFull(stored) && !stored.damaged())
+                                .count()
+                        <= FIRST_FULL_BACKUPS;
     }
 
     private static boolean isFull(SystemArchive.StoredBackup stored) {

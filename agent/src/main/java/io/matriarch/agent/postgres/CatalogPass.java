@@ -61,7 +61,8 @@ final class CatalogPass {
     record Result(CatalogReport.Progress progress, List<Shortfall> failures) {}
 
     Result run() {
-        // A database may be closed to connections below, and a role can be dropped only once its databases have their new owners.
+        // A database may be closed to connections below, and a role can be dropped only once its databases have their
+        // new owners.
         order.drops().stream().filter(object -> object.database().isPresent()).forEach(this::drop);
         attempt(ROLES, ROLES, maintenance, connection -> execute(ROLES, connection, roles(connection)));
         if (order.cause() != CatalogOrder.Cause.RESTORE) {
@@ -124,7 +125,8 @@ final class CatalogPass {
         execute(part, connection, Convergence.inside(connection, spec, settings.cluster()));
         failures.addAll(SqlStep.execute(connection, List.of(AS_ITS_SESSIONS)));
         var baseline = settings.baselines().get(spec.name());
-        if (baseline != null && made.present().filter(DatabaseConvergence::lacksBaseline).isPresent()) {
+        if (baseline != null
+                && made.present().filter(DatabaseConvergence::lacksBaseline).isPresent()) {
             execute(part, "baseline of " + spec.name(), connection, DatabaseConvergence.planBaseline(spec, baseline));
         }
     }

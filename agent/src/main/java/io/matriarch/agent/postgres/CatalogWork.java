@@ -99,10 +99,12 @@ final class CatalogWork {
         if (!held.equals(Optional.of(message))) {
             return;
         }
-        var changes = Stream.concat(progress.stream().flatMap(last -> last.changes().stream()), attempt.changes().stream())
+        var changes = Stream.concat(
+                        progress.stream().flatMap(last -> last.changes().stream()), attempt.changes().stream())
                 .distinct()
                 .toList();
-        var dropped = Stream.concat(progress.stream().flatMap(last -> last.dropped().stream()), attempt.dropped().stream())
+        var dropped = Stream.concat(
+                        progress.stream().flatMap(last -> last.dropped().stream()), attempt.dropped().stream())
                 .toList();
         progress = Optional.of(new CatalogReport.Progress(attempt.rest(), abridged(changes, MOST_CHANGES), dropped));
     }
@@ -126,7 +128,8 @@ final class CatalogWork {
             return;
         }
         var isLatest = repairs.isEmpty() || repairs.getLast().at().isBefore(now);
-        repairs.add(new CatalogReport.Repair(isLatest ? now : repairs.getLast().at().plusMillis(1), statements));
+        repairs.add(
+                new CatalogReport.Repair(isLatest ? now : repairs.getLast().at().plusMillis(1), statements));
         if (repairs.size() > MOST_REPAIRS) {
             repairs.removeFirst();
         }

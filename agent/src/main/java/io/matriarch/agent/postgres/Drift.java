@@ -47,7 +47,9 @@ final class Drift {
     List<String> objects(Deadline deadline) {
         compare(deadline, false);
         var absent = CatalogObject.absentIn(settings.cluster());
-        var unwanted = absent.isEmpty() ? List.<CatalogObject>of() : find(absent, deadline).orElse(List.of());
+        var unwanted = absent.isEmpty()
+                ? List.<CatalogObject>of()
+                : find(absent, deadline).orElse(List.of());
         return Stream.concat(
                         steps.stream().map(SqlStep::object).distinct(),
                         unwanted.stream().map(object -> object.withoutOid().describe() + " (declared absent)"))
@@ -70,7 +72,8 @@ final class Drift {
                         Convergence.MAINTENANCE,
                         deadline,
                         connection -> Promoting.acceptsWrites(connection)
-                                ? Sql.values(connection, "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
+                                ? Sql.values(
+                                        connection, "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
                                 : List.<String>of())
                 .toOptional()
                 .orElse(List.of());

@@ -67,7 +67,8 @@ final class DriftWatch {
         // A login that waits for a locked catalog would keep its connection slot.
         var found = CatalogGuard.<List<String>>ask(
                         sql,
-                        connection -> Sql.values(connection, CatalogGuard.WITH_LOCKED_CATALOG).isEmpty()
+                        connection -> Sql.values(connection, CatalogGuard.WITH_LOCKED_CATALOG)
+                                        .isEmpty()
                                 ? Sql.values(connection, FINGERPRINT)
                                 : List.of())
                 .toOptional()

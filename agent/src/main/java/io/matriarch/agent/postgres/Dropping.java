@@ -34,8 +34,8 @@ final class Dropping {
 
     /** The object of that name, with its OID. The connection is to its database. */
     static Optional<CatalogObject> find(Connection connection, CatalogObject declared) throws SQLException {
-        var query = "SELECT oid FROM (%s) o WHERE name = %s"
-                .formatted(catalog(declared), Quoting.literal(declared.name()));
+        var query =
+                "SELECT oid FROM (%s) o WHERE name = %s".formatted(catalog(declared), Quoting.literal(declared.name()));
         return Sql.values(connection, query).stream().findFirst().map(oid -> declared.withOid(Long.parseLong(oid)));
     }
 
@@ -74,19 +74,18 @@ final class Dropping {
             return names.isEmpty() ? new Result.Gone() : new Result.Renamed();
         }
         var name = Quoting.identifier(target.name());
-        var failures =
-                switch (target.kind()) {
-                    // Without CASCADE: the plan has not named what depends on them.
-                    case EXTENSION -> execute(session, object, "DROP EXTENSION " + name);
-                    case SCHEMA -> execute(session, object, "DROP SCHEMA " + name);
-                    case DATABASE ->
-                        execute(
-                                session,
-                                object,
-                                "DO " + Quoting.literal(noTemplate(name)),
-                                "DROP DATABASE " + name + " WITH (FORCE)");
-                    case ROLE -> dropRole(object, target.name());
-                };
+        var failures = switch (target.kind()) {
+            // Without CASCADE: the plan has not named what depends on them.
+            case EXTENSION -> execute(session, object, "DROP EXTENSION " + name);
+            case SCHEMA -> execute(session, object, "DROP SCHEMA " + name);
+            case DATABASE ->
+                execute(
+                        session,
+                        object,
+                        "DO " + Quoting.literal(noTemplate(name)),
+                        "DROP DATABASE " + name + " WITH (FORCE)");
+            case ROLE -> dropRole(object, target.name());
+        };
         return failures.isEmpty() ? new Result.Gone() : new Result.Failed(failures);
     }
 

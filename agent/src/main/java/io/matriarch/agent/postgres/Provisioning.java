@@ -154,7 +154,8 @@ final class Provisioning {
 
     /** A standby cluster is a copy of its upstream. Two sites are not: only one of them is writable, so they may share a stanza. */
     private void identify(ServerSettings settings, Upstream source, Path fresh) throws IOException {
-        if (settings.isMember(source) || (settings.isOtherSite(source) && owner.read().isEmpty())) {
+        if (settings.isMember(source)
+                || (settings.isOtherSite(source) && owner.read().isEmpty())) {
             owner.inherit(fresh, settings.instance().cluster());
         } else {
             owner.renewIfAbsent();
@@ -185,7 +186,8 @@ final class Provisioning {
                     : Optional.of(OwnerId.ORIGINAL);
         }
         if (id.isEmpty()) {
-            LOG.warn("pg_clone_from is backup, but falling back to pg_basebackup: {} did not answer", source.instance());
+            LOG.warn(
+                    "pg_clone_from is backup, but falling back to pg_basebackup: {} did not answer", source.instance());
             return false;
         }
         installation.configureBackups(settings);

@@ -104,7 +104,8 @@ final class Repositories {
 
     /** The file for those lines, which is named by the location of their repository. */
     static Path fileOf(BackrestFiles backrest, List<String> lines) {
-        var location = lines.stream().filter(LOCATION.asMatchPredicate()).sorted().toList();
+        var location =
+                lines.stream().filter(LOCATION.asMatchPredicate()).sorted().toList();
         return backrest.directory().resolve("repositories/%08x.conf".formatted(location.hashCode()));
     }
 

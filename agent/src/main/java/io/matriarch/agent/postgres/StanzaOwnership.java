@@ -60,7 +60,8 @@ final class StanzaOwnership {
         if (stanza.backups().findAny().isPresent()) {
             return stanza.owner().map(StanzaOwner::id).orElse(OwnerId.ORIGINAL);
         }
-        // Without a backup no ID is stored. The WAL may be that of the cluster of the same name that this one was copied from.
+        // Without a backup no ID is stored. The WAL may be that of the cluster of the same name that this one was
+        // copied from.
         var mayBeOfSource = stanza.current().flatMap(Stanza.Archive::newestWal).isPresent()
                 && settings.cluster()
                         .inside()
@@ -145,9 +146,7 @@ final class StanzaOwnership {
         var stanza = readOrCreate(repository);
         if (!owns(settings, repository, stanza)) {
             requireOwnTimeline(repository);
-            var newest = stanza.backups()
-                    .map(stored -> stored.backup().label())
-                    .max(Comparator.naturalOrder());
+            var newest = stanza.backups().map(stored -> stored.backup().label()).max(Comparator.naturalOrder());
             if (newest.isPresent()) {
                 var owner = new StanzaOwner(generation(stanza) + 1, gate.id(), false);
                 repository.ask("--set=" + newest.get(), owner.annotation(), "annotate");
@@ -172,7 +171,8 @@ final class StanzaOwnership {
                 .flatMap(archive -> archive.forks().stream())
                 .filter(theirs -> !ours.contains(theirs))
                 .map(SystemArchive.Fork::timeline)
-                .filter(timeline -> ours.stream().anyMatch(fork -> fork.timeline().equals(timeline)))
+                .filter(timeline ->
+                        ours.stream().anyMatch(fork -> fork.timeline().equals(timeline)))
                 .findFirst();
         if (clash.isPresent()) {
             throw new IOException(

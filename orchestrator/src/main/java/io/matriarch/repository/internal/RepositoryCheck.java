@@ -103,7 +103,8 @@ public record RepositoryCheck(
 
     private boolean changes(int repository) {
         return newSecrets.contains(repository)
-                || (BackrestOptions.expires(backups) && !before().map(BackrestOptions::expires).orElse(true))
+                || (BackrestOptions.expires(backups)
+                        && !before().map(BackrestOptions::expires).orElse(true))
                 || !before().map(old -> options(old, repository)).equals(Optional.of(options(backups, repository)));
     }
 

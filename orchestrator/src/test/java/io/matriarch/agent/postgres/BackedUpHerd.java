@@ -47,7 +47,8 @@ record BackedUpHerd(Herd herd, StoreServers stores) implements AutoCloseable {
     }
 
     PostgresServer.Outcome backup(BackupType type) {
-        return new Backrest(primary().home(), Herd.account(), Ticker.system()).take(primary().settings(), type, _ -> {});
+        return new Backrest(primary().home(), Herd.account(), Ticker.system())
+                .take(primary().settings(), type, _ -> {});
     }
 
     String backrest(int repository, String... words) {

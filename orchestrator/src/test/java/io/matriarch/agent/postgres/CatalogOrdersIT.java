@@ -51,8 +51,8 @@ class CatalogOrdersIT {
             assertThat(report(second).differences()).containsExactly("role app", "database shop");
             assertThat(report(second).repairs())
                     .singleElement()
-                    .satisfies(repair -> assertThat(repair.statements().getFirst())
-                            .startsWith("ALTER ROLE \"replicator\" LOGIN"));
+                    .satisfies(repair ->
+                            assertThat(repair.statements().getFirst()).startsWith("ALTER ROLE \"replicator\" LOGIN"));
 
             Herd.assertDone(second.apply());
             assertThat(second.query(ROLE)).startsWith("t");
@@ -146,7 +146,9 @@ class CatalogOrdersIT {
             primary.execute("ALTER ROLE app CREATEDB PASSWORD 'then'", "DROP ROLE newer", "DROP DATABASE shop");
 
             var order = CatalogOrder.opened(Instant.now(), CatalogOrder.Cause.RESTORE, List.of());
-            primary.server().order(new ToAgent.ChangeCatalog(order, primary.settings().cluster().contentsMark()));
+            primary.server()
+                    .order(new ToAgent.ChangeCatalog(
+                            order, primary.settings().cluster().contentsMark()));
             Herd.assertDone(primary.server().converge());
 
             primary.connect("postgres", "app", "today").close();

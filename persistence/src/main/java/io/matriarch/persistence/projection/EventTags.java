@@ -142,7 +142,8 @@ public final class EventTags {
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _, PageDamageChanged _ ->
                 MEMBERSHIP;
             case JobStarted _, BranchOpened _, JobEnded _, ArchiveGapFound _, SystemRestored _ -> TASK;
-            case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ -> ADMINISTRATION;
+            case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->
+                ADMINISTRATION;
             case StandbySetChosen e -> MEMBERSHIP;
             case InstanceTaskStarted e -> TASK;
             case InstanceTaskCompleted e -> TASK;

@@ -3,10 +3,10 @@ package io.matriarch.persistence.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.NotSerializableException;
 import io.matriarch.persistence.SampleEvents;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
+import java.io.NotSerializableException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

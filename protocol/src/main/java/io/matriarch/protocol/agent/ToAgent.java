@@ -122,8 +122,9 @@ public sealed interface ToAgent {
      * @param question comes back with the answer
      * @param drops objects whose OIDs are wanted, because an inventory newly declares them absent
      */
-    record FindDrift(long question, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops)
-            implements ToAgent {
+    record FindDrift(
+            long question,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops) implements ToAgent {
 
         /** For a plan that drops nothing. */
         public FindDrift(long question) {

@@ -127,10 +127,14 @@ final class Evolution {
             case ArchiveGapFound e -> IntegrityEvolution.on(state, e);
             case PageDamageChanged e -> IntegrityEvolution.on(state, e);
             case SystemRestored e -> IntegrityEvolution.on(state, e);
-            case CatalogChangeOrdered e -> state.but().catalog(catalog -> catalog.after(e)).build();
-            case CatalogChanged e -> state.but().catalog(catalog -> catalog.after(e)).build();
-            case CatalogRepaired e -> state.but().catalog(catalog -> catalog.after(e)).build();
-            case CatalogChangeAbandoned _ -> state.but().catalog(CatalogState::closed).build();
+            case CatalogChangeOrdered e ->
+                state.but().catalog(catalog -> catalog.after(e)).build();
+            case CatalogChanged e ->
+                state.but().catalog(catalog -> catalog.after(e)).build();
+            case CatalogRepaired e ->
+                state.but().catalog(catalog -> catalog.after(e)).build();
+            case CatalogChangeAbandoned _ ->
+                state.but().catalog(CatalogState::closed).build();
             case InstanceRebuildRefused e ->
                 state.but()
                         .with(

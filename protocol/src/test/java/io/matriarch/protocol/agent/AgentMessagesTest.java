@@ -83,7 +83,10 @@ class AgentMessagesTest {
                                         Instant.EPOCH,
                                         CatalogOrder.Cause.APPLY,
                                         List.of(new CatalogObject(
-                                                CatalogObject.Kind.ROLE, "old", Optional.empty(), Optional.of(16_384L)))),
+                                                CatalogObject.Kind.ROLE,
+                                                "old",
+                                                Optional.empty(),
+                                                Optional.of(16_384L)))),
                                 "mark"),
                         new ToAgent.ReadCatalog(7, true),
                         new ToAgent.Jobs(new JobOrders(

@@ -364,13 +364,15 @@ final class RandomEvents {
                         Optional.of(d.timeline()),
                         "switched",
                         d.at());
-            case 70 -> new CatalogChangeOrdered(CatalogOrder.opened(d.at(), CatalogOrder.Cause.APPLY, List.of()), d.at());
+            case 70 ->
+                new CatalogChangeOrdered(CatalogOrder.opened(d.at(), CatalogOrder.Cause.APPLY, List.of()), d.at());
             case 71 ->
                 new CatalogChanged(
                         d.id(),
                         List.of(),
                         List.of(),
-                        CatalogOrder.opened(d.at(), CatalogOrder.Cause.APPLY, List.of()).leaving(List.of(), List.of()),
+                        CatalogOrder.opened(d.at(), CatalogOrder.Cause.APPLY, List.of())
+                                .leaving(List.of(), List.of()),
                         d.at());
             case 72 -> new CatalogChangeAbandoned("restored", List.of(), d.at());
             case 73 -> new CatalogRepaired(d.id(), new CatalogReport.Repair(d.at(), List.of("GRANT")), d.at());

@@ -84,8 +84,9 @@ public final class CatalogDecisions {
     public static List<ClusterEvent> onRestore(ClusterState state, FailoverStarted promotion) {
         var now = promotion.at();
         var events = new ArrayList<ClusterEvent>(List.of(promotion));
-        open(state).ifPresent(order -> events.add(
-                new CatalogChangeAbandoned("the cluster is being restored", order.drops(), now)));
+        open(state)
+                .ifPresent(order ->
+                        events.add(new CatalogChangeAbandoned("the cluster is being restored", order.drops(), now)));
         if (!CatalogPlans.ofRestore(state.settings()).isEmpty()) {
             var order = new CatalogOrder(
                     generation(state, now), Cause.RESTORE, Optional.of(promotion.epoch()), List.of(), Optional.empty());

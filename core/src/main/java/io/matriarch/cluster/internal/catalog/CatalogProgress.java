@@ -62,7 +62,8 @@ public final class CatalogProgress {
             return Optional.empty();
         }
         return state.leader()
-                .filter(leader -> server(seen, leader).filter(PostgresReport::isWritable).isPresent())
+                .filter(leader ->
+                        server(seen, leader).filter(PostgresReport::isWritable).isPresent())
                 .filter(leader -> progress(report(seen, leader), open.get()).isEmpty())
                 .map(leader -> new ToAgent.ChangeCatalog(
                         open.get(), state.settingsOf(leader.instance()).contentsMark()));
@@ -77,10 +78,12 @@ public final class CatalogProgress {
         var changes = progress.changes().stream()
                 .filter(change -> order.retries()
                         .map(retries -> retries.stream()
-                                .anyMatch(retry -> retry.statement().map(change::equals).orElse(true)))
+                                .anyMatch(retry ->
+                                        retry.statement().map(change::equals).orElse(true)))
                         .orElse(true))
                 .toList();
-        var dropped = progress.dropped().stream().filter(order.drops()::contains).toList();
+        var dropped =
+                progress.dropped().stream().filter(order.drops()::contains).toList();
         return Optional.of(new CatalogChanged(leader.instance(), changes, dropped, progress.rest(), now));
     }
 
@@ -93,9 +96,10 @@ public final class CatalogProgress {
                 return Optional.of("the restored data were not promoted");
             }
             // Building a primary can take days.
-            var since = order.cause() == CatalogOrder.Cause.APPLY || leader.since().isBefore(order.openedAt())
-                    ? order.openedAt()
-                    : leader.since();
+            var since =
+                    order.cause() == CatalogOrder.Cause.APPLY || leader.since().isBefore(order.openedAt())
+                            ? order.openedAt()
+                            : leader.since();
             return order.retries().isEmpty() && now.isAfter(since.plus(LIMIT))
                     ? Optional.of("no primary has confirmed it within an hour; run `matriarch apply` again")
                     : Optional.empty();

@@ -56,7 +56,9 @@ class CatalogDecisionsTest {
         var order = message(scene).orElseThrow().order();
         assertThat(order.drops()).containsExactly(SHOP);
 
-        reports(scene, order.leaving(List.of(), List.of()), List.of(SHOP)).react().react();
+        reports(scene, order.leaving(List.of(), List.of()), List.of(SHOP))
+                .react()
+                .react();
         assertThat(events(scene, CatalogChanged.class))
                 .singleElement()
                 .satisfies(event -> assertThat(event.dropped()).containsExactly(SHOP));
@@ -70,7 +72,8 @@ class CatalogDecisionsTest {
     void anUnchangedInventoryOpensAGenerationUnlessThePrimaryIsKnownToMatchIt() {
         var scene = declared(WITH_APP);
         assertThat(open(scene.commanded(apply(WITH_APP, CLEAN)))).isEmpty();
-        assertThat(open(scene.commanded(apply(WITH_APP, CatalogFindings.UNKNOWN)))).isPresent();
+        assertThat(open(scene.commanded(apply(WITH_APP, CatalogFindings.UNKNOWN))))
+                .isPresent();
     }
 
     @Test
@@ -118,10 +121,15 @@ class CatalogDecisionsTest {
     @Test
     void aFailedDropStaysOrderedOnlyWhileItIsDeclared() {
         var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
-        reports(scene, open(scene).orElseThrow().leaving(List.of(SHOP), List.of()), List.of()).react();
+        reports(scene, open(scene).orElseThrow().leaving(List.of(SHOP), List.of()), List.of())
+                .react();
 
-        assertThat(open(scene.commanded(apply(WITHOUT_SHOP, CLEAN))).orElseThrow().drops()).containsExactly(SHOP);
-        assertThat(open(scene.commanded(apply(WITH_APP, CLEAN))).orElseThrow().drops()).isEmpty();
+        assertThat(open(scene.commanded(apply(WITHOUT_SHOP, CLEAN)))
+                        .orElseThrow()
+                        .drops())
+                .containsExactly(SHOP);
+        assertThat(open(scene.commanded(apply(WITH_APP, CLEAN))).orElseThrow().drops())
+                .isEmpty();
     }
 
     @Test
@@ -144,7 +152,8 @@ class CatalogDecisionsTest {
     void aRestoreEndsTheOpenDropsAndPermitsOnlyPasswords() {
         var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
         var restore = new OperationId("restore");
-        scene.happened(InstanceTaskStarted.restore(restore, Scene.instance(1), Restoration.to(new RecoveryTarget.EndOfWal()), scene.now()))
+        scene.happened(InstanceTaskStarted.restore(
+                        restore, Scene.instance(1), Restoration.to(new RecoveryTarget.EndOfWal()), scene.now()))
                 .workEnded(1, restore, Optional.empty())
                 .react();
 
@@ -172,10 +181,14 @@ class CatalogDecisionsTest {
         var scene = Scene.aCluster();
         var first = new CatalogReport.Repair(Instant.EPOCH, List.of("GRANT"));
         var second = new CatalogReport.Repair(Instant.EPOCH.plusSeconds(1), List.of("ALTER ROLE"));
-        reports(scene, new CatalogReport(Optional.empty(), List.of(first), List.of())).react();
-        reports(scene, new CatalogReport(Optional.empty(), List.of(first, second), List.of())).react();
+        reports(scene, new CatalogReport(Optional.empty(), List.of(first), List.of()))
+                .react();
+        reports(scene, new CatalogReport(Optional.empty(), List.of(first, second), List.of()))
+                .react();
 
-        assertThat(events(scene, CatalogRepaired.class)).extracting(CatalogRepaired::repair).containsExactly(first, second);
+        assertThat(events(scene, CatalogRepaired.class))
+                .extracting(CatalogRepaired::repair)
+                .containsExactly(first, second);
     }
 
     @Test
@@ -193,7 +206,9 @@ class CatalogDecisionsTest {
                         new Destruction(Destruction.Kind.DATABASE, "database shop (OID 16384)"),
                         new Destruction(Destruction.Kind.PASSWORD, "the present password of role app"),
                         new Destruction(Destruction.Kind.SETTING, "the manual changes to role app"));
-        assertThat(CatalogPlans.ofRestore(WITH_APP)).extracting(Destruction::kind).containsExactly(Destruction.Kind.PASSWORD);
+        assertThat(CatalogPlans.ofRestore(WITH_APP))
+                .extracting(Destruction::kind)
+                .containsExactly(Destruction.Kind.PASSWORD);
     }
 
     /** A cluster with these settings and no open generation. */
@@ -235,6 +250,9 @@ class CatalogDecisionsTest {
     }
 
     private static <T> List<T> events(Scene scene, Class<T> type) {
-        return scene.recorded().stream().filter(type::isInstance).map(type::cast).toList();
+        return scene.recorded().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 }

@@ -72,7 +72,8 @@ public record Retention(int full, boolean byDays, int diff, int archive) {
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Retention> before,
             Instant now,
             int added) {
-        var sorted = backups.stream().sorted(Comparator.comparing(Stored::label)).toList();
+        var sorted =
+                backups.stream().sorted(Comparator.comparing(Stored::label)).toList();
         var atOnce = expired(sorted, added, now);
         var later = expired(sorted, added + 1, now);
         var isUsual = before.filter(old -> old.expired(sorted, added, now).containsAll(atOnce)

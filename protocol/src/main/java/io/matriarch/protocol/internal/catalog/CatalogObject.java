@@ -39,11 +39,10 @@ public record CatalogObject(
             inside.schemas().forEach(name -> absent.add(named(Kind.SCHEMA, name, database)));
         }
         for (var farewell : settings.inside().farewells()) {
-            var kind =
-                    switch (farewell.kind()) {
-                        case DATABASE -> Kind.DATABASE;
-                        case ROLE -> Kind.ROLE;
-                    };
+            var kind = switch (farewell.kind()) {
+                case DATABASE -> Kind.DATABASE;
+                case ROLE -> Kind.ROLE;
+            };
             absent.add(named(kind, farewell.name(), Optional.empty()));
         }
         return absent;

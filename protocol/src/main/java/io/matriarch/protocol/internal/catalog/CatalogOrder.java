@@ -42,7 +42,9 @@ public record CatalogOrder(
      * @param part such as {@code roles} or {@code database shop}
      * @param statement without its values; absent if the whole part could not be tried
      */
-    public record Retry(String part, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> statement) {
+    public record Retry(
+            String part,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> statement) {
 
         /** For people. */
         public String describe() {
