@@ -16,6 +16,10 @@ final class Disk {
     /** What lies there while another volume is mounted. */
     private @Nullable Disk own;
 
+    /** What the next initdb restores instead, as in a cluster with {@code pg_pitr}. */
+    @Nullable
+    Data origin;
+
     /** The whole data directory; null when there is none, or it is not whole. */
     @Nullable
     Data data() {

@@ -54,7 +54,10 @@ final class Lifecycle {
                     ended.accept(AgentSide.failed("initdb: error: could not write: No space left on device"));
                     return;
                 }
-                agent.disk.replaceBy(Data.initialized(Data.newSystem(machine.random), machine.self));
+                var origin = agent.disk.origin;
+                agent.disk.origin = null;
+                agent.disk.replaceBy(
+                        origin != null ? origin : Data.initialized(Data.newSystem(machine.random), machine.self));
                 machine.history.note(new Happening.DataReplaced(machine.self, "initdb", false));
                 ended.accept(AgentSide.done());
             });

@@ -536,6 +536,20 @@ public final class VirtualPostgres {
         return new LyingDisk(server).snapshot();
     }
 
+    /** Archives its WAL up to now. The result makes the next initdb of a server a recovery to there, on a new timeline. */
+    public Consumer<VirtualPostgres> archive() {
+        server.settle();
+        var data = server.data();
+        var copy = Data.copyOf(data, data.flushed, data.flushed);
+        return other -> {
+            copy.fork(other.self);
+            copy.endAt(copy.flushed + Long.BYTES);
+            copy.checkpointTimeline = copy.branch.timeline;
+            copy.cleanlyShutDown = true;
+            other.disk.origin = copy;
+        };
+    }
+
     /** Its own is back. */
     public void mountOwn() {
         disk.mountOwn();
