@@ -105,7 +105,12 @@ public record FaultPlan(
 
     /** Whether it is for a pair of clusters. */
     public boolean hasTwoSites() {
-        return commands().stream().anyMatch(OperatorCommand::needsTwoSites);
+        return commands().stream().anyMatch(OperatorCommand::needsTwoSites) && !hasCarelessOperator();
+    }
+
+    /** Whether it is a sequence of steps of the profile {@code operator}. */
+    public boolean hasCarelessOperator() {
+        return commands().stream().anyMatch(OperatorCommand::isCareless);
     }
 
     /** Whether Patroni builds the cluster. */

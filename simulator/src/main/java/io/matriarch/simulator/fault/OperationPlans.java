@@ -76,7 +76,7 @@ final class OperationPlans {
 
     static Fault anyCommand(Draw draw) {
         var all = Stream.of(OperatorCommand.values())
-                .filter(command -> !JOBS.contains(command) && !command.needsTwoSites())
+                .filter(command -> !JOBS.contains(command) && !command.needsTwoSites() && !command.isCareless())
                 .toList();
         return new Fault.Command(all.get(draw.index(all.size())));
     }

@@ -82,7 +82,10 @@ public record Profile(
         /** One operation, with faults and other commands at its phases. */
         OPERATIONS,
         /** Two sites change direction, with faults at the phases of that. */
-        SITES;
+        SITES,
+
+        /** A careless operator gives sequences of commands among the faults. */
+        OPERATOR;
 
         /** Whether the hosts of its plans have zones. */
         public boolean hasZones() {
@@ -207,11 +210,15 @@ public record Profile(
     public FaultPlan draw(long seed, int leastNodes, int mostNodes, Duration room) {
         var chance = new Chance(seed);
         var drawsSync = durability == Durability.DRAWN_QUORUM;
-        var nodes = chance.of("plan nodes").nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
+        var nodes = style == Style.OPERATOR
+                ? leastNodes
+                : chance.of("plan nodes").nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
         var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
-                style.hasZones() || style == Style.OPERATIONS || style == Style.SITES ? 0 : offline,
+                style.hasZones() || style == Style.OPERATIONS || style == Style.SITES || style == Style.OPERATOR
+                        ? 0
+                        : offline,
                 standbyClusters,
                 style == Style.BUILDING,
                 switch (style) {
@@ -225,6 +232,7 @@ public record Profile(
                     case STORAGE -> StoragePlans.draw(chance, room);
                     case OPERATIONS -> OperationPlans.draw(chance);
                     case SITES -> OperationPlans.ofSites(chance);
+                    case OPERATOR -> CarelessPlans.draw(chance);
                     case STALLS -> Stalls.draw(kinds, chance, room);
                     case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
                     case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
@@ -417,6 +425,7 @@ public record Profile(
         add(all, inQuorumMode("operations", operations, Style.OPERATIONS, OperationPlans.KINDS));
         add(all, "async-operations", operations, Style.OPERATIONS, OperationPlans.KINDS);
         addSites(all);
+        addOperator(all);
         var zoneLoss = "all hosts of one of three zones fail at once";
         add(all, inQuorumMode("zone-loss", zoneLoss, Style.ZONE_LOSS, ZonePlans.KINDS));
         add(
@@ -432,7 +441,7 @@ public record Profile(
                         "zone-cascade", "two to six faults in a cluster of three zones", Style.ZONED_CASCADE, every));
         addSync(all);
         for (var area : FaultArea.values()) {
-            var name = area.name().toLowerCase(Locale.ROOT);
+            var name = area == FaultArea.OPERATOR ? "commands" : area.name().toLowerCase(Locale.ROOT);
             if (area == FaultArea.UPSTREAM) {
                 continue;
             }
@@ -461,6 +470,12 @@ public record Profile(
         var sentence = "two sites change direction, with faults at each phase";
         add(all, "sites", sentence, Style.SITES, List.of(FaultKind.COMMAND));
         add(all, inQuorumMode("quorum-sites", sentence, Style.SITES, List.of(FaultKind.COMMAND)));
+    }
+
+    private static void addOperator(Map<String, Profile> all) {
+        var sentence = "a careless operator gives sequences of commands among the faults";
+        add(all, "operator", sentence, Style.OPERATOR, CarelessPlans.KINDS);
+        add(all, inQuorumMode("quorum-operator", sentence, Style.OPERATOR, CarelessPlans.KINDS));
     }
 
     private static void addSync(Map<String, Profile> all) {

@@ -33,7 +33,9 @@ public enum Invariant {
     ONE_WRITABLE_SITE(
             21,
             "at most one site is writable, unless one was promoted by force and the other cannot reach it",
-            Kind.SAFETY);
+            Kind.SAFETY),
+    COMMITS_VANISH_ONLY_BY_DECISION(
+            22, "an acknowledged commit vanishes only under a decision or a consent that named it", Kind.SAFETY);
 
     /** Which exit code a violation leads to. */
     public enum Kind {

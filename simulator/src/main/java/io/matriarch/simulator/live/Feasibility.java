@@ -31,6 +31,9 @@ public final class Feasibility {
         if (plan.hasTwoSites()) {
             return Optional.of("a live run has one site");
         }
+        if (plan.hasCarelessOperator()) {
+            return Optional.of("a live run has no careless operator");
+        }
         if (plan.zones().count() > 0) {
             return Optional.of(NO_ZONES);
         }

@@ -111,6 +111,15 @@ public final class VirtualDatabase implements JournalHead {
         ambiguity = probability;
     }
 
+    /** The result returns the events of that id to what they are now, and deletes its snapshots. */
+    public Runnable backUp(String persistenceId) {
+        var copy = new TreeMap<>(rows(persistenceId));
+        return () -> {
+            journal.put(persistenceId, new TreeMap<>(copy));
+            snapshots.delete(persistenceId, 0, Long.MAX_VALUE);
+        };
+    }
+
     /** The next recovery that can be misled finds a snapshot of some earlier state. */
     public void offerStaleSnapshot() {
         snapshots.offerStale();

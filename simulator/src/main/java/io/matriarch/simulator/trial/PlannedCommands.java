@@ -100,6 +100,22 @@ record PlannedCommands(World world) {
             case BRANCH -> job(new SideJob.Branch(Optional.empty(), SCHEDULED_IN, Optional.empty()));
             case SITE_SWITCHOVER, SITE_ABORT, SITE_TOKEN, SITE_REFUSAL, SITE_DISASTER ->
                 throw new IllegalArgumentException(name.word() + " needs two sites");
+            case ONE_CLUSTER,
+                    WITH_STANDBY_CLUSTER,
+                    WITH_TWO_SITES,
+                    USE_A,
+                    USE_B,
+                    HEAL,
+                    APPLY_AGAIN,
+                    APPLY_EARLIER,
+                    APPLY_UPSTREAM,
+                    PROMOTE,
+                    REBUILD,
+                    BACK_UP_JOURNAL,
+                    RESTORE_JOURNAL,
+                    EMPTY_JOURNAL,
+                    FORCE_FAILOVER,
+                    FOLLOW_ADVICE -> throw new IllegalArgumentException(name.word() + " needs a careless operator");
             case ROTATE -> new ClusterCommand.Rotate();
             case ABORT -> new ClusterCommand.Abort(Optional.empty(), false);
         };

@@ -69,6 +69,9 @@ public final class Trial implements TrialRunner {
             TrialSettings settings, FaultPlan plan, long seed, History.Precision precision, History.Listener... extra) {
         runtime.begin(seed);
         try {
+            if (plan.hasCarelessOperator()) {
+                return new CarelessTrial(runtime, settings, plan, seed, precision, extra).run();
+            }
             return plan.hasTwoSites()
                     ? new SiteTrial(runtime, settings, plan, seed, precision, extra).run()
                     : new Run(settings, plan, seed, precision, extra).run();

@@ -13,6 +13,7 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
@@ -54,9 +55,13 @@ final class TwoSites {
         random = chance.of("sites");
         network = new Network(time, chance.of("network"), settings.calibration().network());
         delay = Duration.ofMillis(random.nextInt(1, MOST_DELAY_MILLIS + 1));
-        var declared = plan.sync().policy().declaredIn(settings.cluster());
+        var plain = plan.sync().policy().declaredIn(settings.cluster());
+        var declared = plan.hasCarelessOperator() ? World.withBackups(plan, plain) : plain;
+        var isPair = !plan.hasCarelessOperator() || plan.commands().contains(OperatorCommand.WITH_TWO_SITES);
         var first = spec("pg-a", 1, plan.nodes(), declared);
-        var upstream = new UpstreamSpec(first.instances().getFirst().address(), declared.port());
+        var upstream = isPair
+                ? new UpstreamSpec(first.instances().getFirst().address(), declared.port())
+                : primaryPort(first);
         var specs = List.of(
                 first,
                 spec(
@@ -66,8 +71,10 @@ final class TwoSites {
                         declared.withInterior(declared.inside().from(upstream))));
         for (var i = 0; i < 2; i++) {
             var spec = specs.get(i);
-            var paired =
-                    new ClusterSpec(spec.name(), SitePair.joining(spec.settings(), specs.get(1 - i)), spec.instances());
+            var paired = isPair
+                    ? new ClusterSpec(
+                            spec.name(), SitePair.joining(spec.settings(), specs.get(1 - i)), spec.instances())
+                    : spec;
             var own = new History(time, history.precision());
             own.listen((_, happening) -> history.note(new Happening.AtSite(spec.name(), happening)));
             both.add(new World(
@@ -101,8 +108,21 @@ final class TwoSites {
         return both.stream()
                 .flatMap(site -> site.all().stream())
                 .filter(node -> node.address().equals(address))
-                .map(Node::postgres)
-                .findFirst();
+                .findFirst()
+                .or(() -> both.stream()
+                        .filter(site -> primaryPort(site.spec).address().equals(address))
+                        .findFirst()
+                        .flatMap(site -> site.holder()
+                                .filter(node -> node.postgres().isWritable())
+                                .or(() -> primary(site))))
+                .map(Node::postgres);
+    }
+
+    /** Leads to whichever member is the primary, as port 5436 does. */
+    static UpstreamSpec primaryPort(ClusterSpec cluster) {
+        return new UpstreamSpec(
+                new NodeAddress(cluster.instances().getFirst().address().value() + "00"),
+                cluster.settings().port());
     }
 
     private void eachWay(BiConsumer<Place, Place> action) {

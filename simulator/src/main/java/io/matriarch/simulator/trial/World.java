@@ -24,6 +24,7 @@ import io.matriarch.simulator.world.client.Clients;
 import io.matriarch.simulator.world.client.Server;
 import io.matriarch.simulator.world.etcd.VirtualCaller;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
+import io.matriarch.simulator.world.internal.IssuedConfigs;
 import io.matriarch.simulator.world.internal.VirtualHandover;
 import io.matriarch.simulator.world.internal.VirtualPatroni;
 import io.matriarch.simulator.world.node.Node;
@@ -75,6 +76,7 @@ final class World {
     private final TreeMap<Integer, VirtualCaller> callers = new TreeMap<>();
     private final TreeMap<Integer, VirtualHandover> handovers = new TreeMap<>();
     private final Peers elsewhere;
+    private final IssuedConfigs issued;
     private ClusterState state;
     private int replayed;
     private long operations;
@@ -98,6 +100,7 @@ final class World {
         this.runtime = runtime;
         this.time = runtime.time();
         this.history = history;
+        issued = new IssuedConfigs(time);
         var chance = new Chance(seed);
         var calibration = settings.calibration();
         elsewhere = site != null ? site.servers() : _ -> Optional.empty();
@@ -154,7 +157,7 @@ final class World {
     }
 
     /** An adoption refuses an inventory with backups. */
-    private static ClusterSettings withBackups(FaultPlan plan, ClusterSettings settings) {
+    static ClusterSettings withBackups(FaultPlan plan, ClusterSettings settings) {
         return plan.commands().isEmpty() || plan.beginsUnderPatroni()
                 ? settings
                 : settings.withPeriphery(
@@ -192,7 +195,8 @@ final class World {
                 chance,
                 settings.calibration(),
                 network,
-                history);
+                history,
+                issued.guard());
         connectors.put(number, connector);
         var caller = etcd.caller(place);
         callers.put(number, caller);
@@ -336,6 +340,18 @@ final class World {
                         .filter(declared -> declared.id().equals(node.instance()))
                         .flatMap(declared -> declared.patroni().replicatefrom().stream())
                         .anyMatch(node.postgres()::isStreamingFrom);
+    }
+
+    /** The result returns the journal to what it is now; no orchestrator may be running then. */
+    Runnable backUpJournal() {
+        var events = orchestrators.backUpJournal();
+        var configurations = issued.backUp();
+        return () -> {
+            events.run();
+            configurations.run();
+            state = ClusterState.unknown(spec.name());
+            replayed = 0;
+        };
     }
 
     /** What the journal says now. */

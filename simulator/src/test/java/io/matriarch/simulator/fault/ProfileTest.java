@@ -196,7 +196,8 @@ class ProfileTest {
                                 assertThat(kinds).contains(fault.fault().kind()))
 
                         // A trial of operations lasts until they have ended.
-                        .filteredOn(_ -> profile.style() != Profile.Style.OPERATIONS)
+                        .filteredOn(_ -> profile.style() != Profile.Style.OPERATIONS
+                                && profile.style() != Profile.Style.OPERATOR)
                         .allSatisfy(fault -> assertThat(fault.until()).isLessThanOrEqualTo(Duration.ofSeconds(3)));
             }
         }

@@ -47,11 +47,54 @@ public enum OperatorCommand {
     /** {@code site demote}, then {@code site refuse}. */
     SITE_REFUSAL,
     /** A site is lost, the other is promoted by force, and the first returns. */
-    SITE_DISASTER;
+    SITE_DISASTER,
+
+    /** A careless operator has the cluster {@code pg-a}. */
+    ONE_CLUSTER,
+
+    /** And its standby cluster {@code pg-b}, under another orchestrator. */
+    WITH_STANDBY_CLUSTER,
+
+    /** And {@code pg-b} as the other site. */
+    WITH_TWO_SITES,
+
+    /** The following steps concern {@code pg-a}, as they do at first. */
+    USE_A,
+    USE_B,
+
+    /** All faults end. */
+    HEAL,
+
+    /** The inventory that was accepted last. */
+    APPLY_AGAIN,
+    APPLY_EARLIER,
+
+    /** An inventory that names the other cluster in {@code pg_upstream}. */
+    APPLY_UPSTREAM,
+
+    /** An inventory without {@code pg_upstream}. */
+    PROMOTE,
+
+    /** The cluster is removed with its data, and created again from backups that lack its last commits. */
+    REBUILD,
+    BACK_UP_JOURNAL,
+
+    /** From the last backup; the first is taken when the clusters are built. */
+    RESTORE_JOURNAL,
+    EMPTY_JOURNAL,
+    FORCE_FAILOVER,
+
+    /** One of the commands that {@code list} offers. */
+    FOLLOW_ADVICE;
+
+    /** Whether only a trial of the profile {@code operator} has it. */
+    public boolean isCareless() {
+        return compareTo(ONE_CLUSTER) >= 0;
+    }
 
     /** Whether it needs a trial of two sites. */
     public boolean needsTwoSites() {
-        return compareTo(SITE_SWITCHOVER) >= 0;
+        return compareTo(SITE_SWITCHOVER) >= 0 && !isCareless();
     }
 
     /** In plans: such as {@code rolling-restart}. */

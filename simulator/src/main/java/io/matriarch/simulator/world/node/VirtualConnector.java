@@ -13,6 +13,7 @@ import io.matriarch.simulator.time.Chance;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.internal.IssuedConfigs;
 import io.matriarch.simulator.world.postgres.Handshake;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ import java.util.function.Function;
 public final class VirtualConnector implements NodeConnector {
 
     private static final Duration KEEPALIVE = Duration.ofSeconds(1);
+
+    final IssuedConfigs.Guard guard;
 
     private final Way way;
     private final Function<NodeAddress, Optional<Node>> nodes;
@@ -46,6 +49,20 @@ public final class VirtualConnector implements NodeConnector {
             Calibration calibration,
             Network network,
             History history) {
+        this(orchestrator, nodes, time, chance, calibration, network, history, new IssuedConfigs(time).guard());
+    }
+
+    /** One whose journal may be older than the configurations on the hosts. */
+    public VirtualConnector(
+            Place orchestrator,
+            Function<NodeAddress, Optional<Node>> nodes,
+            VirtualTime time,
+            Chance chance,
+            Calibration calibration,
+            Network network,
+            History history,
+            IssuedConfigs.Guard guard) {
+        this.guard = guard;
         way = new Way(orchestrator, time, chance.of("connector " + orchestrator), calibration, network, history);
         this.nodes = nodes;
         hello = new ToAgent.Hello(ToAgent.PROTOCOL_VERSION, "%s, %d".formatted(orchestrator, time.nowNanos()));

@@ -4,6 +4,8 @@ import io.matriarch.node.NodeConnector.Link;
 import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.simulator.history.Happening;
@@ -138,6 +140,7 @@ final class VirtualLink implements Link, Dial.Caller {
     private final Consumer<LinkEvent> listener;
     private Optional<Session> session = Optional.empty();
     private Optional<Greeting> greeting = Optional.empty();
+    private NodeProfile current;
     private boolean attached;
     private boolean over;
 
@@ -151,6 +154,7 @@ final class VirtualLink implements Link, Dial.Caller {
         this.connector = connector;
         this.way = way;
         this.profile = profile;
+        current = profile;
         this.listener = listener;
     }
 
@@ -162,7 +166,10 @@ final class VirtualLink implements Link, Dial.Caller {
 
     @Override
     public void send(ToAgent message) {
-        if (attached && !over) {
+        if (attached && !over && connector.guard.allows(current, message)) {
+            if (message instanceof ToAgent.Assign(Assignment.Rest _)) {
+                configuration(true);
+            }
             way.history().note(new Happening.Told(way.orchestrator().name(), profile.instance(), message));
             greeting.orElseThrow().say(message);
         }
@@ -170,7 +177,14 @@ final class VirtualLink implements Link, Dial.Caller {
 
     @Override
     public void configure(NodeProfile changed) {
-        send(new ToAgent.Configure(VirtualConfigs.of(changed)));
+        current = changed;
+        if (attached && !over) {
+            send(new ToAgent.Configure(configuration(false)));
+        }
+    }
+
+    private AgentConfig configuration(boolean removed) {
+        return connector.guard.configuration(current, VirtualConfigs.of(current), removed);
     }
 
     @Override
@@ -222,6 +236,7 @@ final class VirtualLink implements Link, Dial.Caller {
         }
         var node = open.node();
         node.makeHome();
+        connector.guard.inspect(profile, node.postgres().hasData());
         var running = node.process();
         if (running.isEmpty()) {
             start();
@@ -258,7 +273,7 @@ final class VirtualLink implements Link, Dial.Caller {
             return;
         }
         progress("starting the agent");
-        var config = VirtualConfigs.of(profile);
+        var config = connector.guard.configuration(profile, VirtualConfigs.of(profile), false);
         there().script(() -> {
             if (there().node().isWithoutAgents()) {
                 endedAtOnce();
@@ -302,7 +317,7 @@ final class VirtualLink implements Link, Dial.Caller {
         if (message instanceof FromAgent.Reported(var report)) {
             way.history().note(new Happening.Heard(way.orchestrator().name(), report));
         }
-        listener.accept(new LinkEvent.Received(message));
+        listener.accept(new LinkEvent.Received(connector.guard.annotated(message)));
     }
 
     private void progress(String step) {

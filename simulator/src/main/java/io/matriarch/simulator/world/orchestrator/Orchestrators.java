@@ -233,6 +233,11 @@ public final class Orchestrators {
         database.offerStaleSnapshot();
     }
 
+    /** The result returns the journal to what it is now; no orchestrator may be running then. */
+    public Runnable backUpJournal() {
+        return database.backUp(PersistenceIds.of(cluster));
+    }
+
     /** No call to the journal succeeds. */
     public void journalDown(boolean on) {
         database.beDown(on);
