@@ -115,7 +115,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                             + " quorum-busy (a high write rate with stalls of up to 5 s, where no failover may happen);"
                             + " no-orchestrator, no-orchestrator-cascade or hand-over, also with quorum- in front (agents decide);"
                             + " storage or async-storage (disks damage or lose WAL); operations or async-operations"
-                            + " (a fault at a phase of an operation); sites or quorum-sites (two sites change direction); a fault"
+                            + " (a fault at a phase of an operation); sites or quorum-sites (two sites change direction);"
+                            + " operator or quorum-operator (sequences of careless commands); a fault"
                             + " area such as network; or a single fault such as host-crashed.")
     private @Nullable String profile;
 

@@ -34,7 +34,9 @@ public final class Gate {
             new Part("operations", new Seeds(1, 210)),
             new Part("async-operations", new Seeds(251, 340)),
             new Part("sites", new Seeds(1, 12)),
-            new Part("quorum-sites", new Seeds(41, 52)));
+            new Part("quorum-sites", new Seeds(41, 52)),
+            new Part("operator", new Seeds(1, 70)),
+            new Part("quorum-operator", new Seeds(71, 120)));
     /** Stalls under a high write rate, and no failure. */
     private static final List<Part> BUSY =
             List.of(new Part("busy", new Seeds(1, 40)), new Part("quorum-busy", new Seeds(1, 40)));
