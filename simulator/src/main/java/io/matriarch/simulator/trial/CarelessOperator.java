@@ -72,6 +72,20 @@ final class CarelessOperator {
         apply(withoutUpstream());
     }
 
+    /** Once two sites have changed places, no inventory promotes either. */
+    void promoteByAnyMeans() {
+        if (TwoSites.record(site).generation() == 0) {
+            promote();
+        } else {
+            promoteByForce();
+        }
+    }
+
+    void promoteByForce() {
+        give(new ClusterCommand.Site(
+                new SiteRequest.Promote(Optional.empty(), SiteRequest.Force.WITHOUT_PRIMARY), false));
+    }
+
     private ClusterSpec withoutUpstream() {
         return with(inventory.settings().withInterior(Interior.NONE));
     }

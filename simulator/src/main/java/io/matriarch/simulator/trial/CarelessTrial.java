@@ -240,8 +240,7 @@ final class CarelessTrial {
             mayNeedConsent = true;
             var mend = sites.partition();
             pass(Duration.ofSeconds(5));
-            to.give(new ClusterCommand.Site(
-                    new SiteRequest.Promote(Optional.empty(), SiteRequest.Force.WITHOUT_PRIMARY), false));
+            to.promoteByForce();
             pass(Duration.ofSeconds(5));
             mend.run();
         } else if (to.give(new ClusterCommand.Site(new SiteRequest.Check(false), false))) {
@@ -269,6 +268,10 @@ final class CarelessTrial {
             }
             if (now() - healed > PATIENCE.toNanos()) {
                 violated(Invariant.CONVERGES_AFTER_HEALING, "the advice has not made the clusters whole: " + list());
+            }
+            if (mayNeedConsent && sites.both.stream().allMatch(site -> site.state().isStandby())) {
+                // Each was declared a standby of the other.
+                operators.getFirst().promoteByAnyMeans();
             }
             for (var operator : operators) {
                 var advice = operator.advice();
