@@ -141,13 +141,15 @@ final class AcknowledgedCommits {
         var theirs = commits.stream()
                 .filter(commit -> former.contains(commit.writer)
                         || from.filter(commit::isOn).isPresent());
+        var mayLose = site.bounds.rpoBytes() > 0 || isForced(started);
         candidates.add(started.to());
         if (started.restored().isPresent()) {
             restores.put(started.to(), theirs.toList());
             started.from().ifPresent(replaced::add);
-        } else if (site.state().isStandby()) {
-            theirs.filter(commit -> !commit.isOn(to)).forEach(commit -> commit.givenUpIn.add(site.spec.name()));
-        } else if (site.bounds.rpoBytes() > 0 || forced.contains(site.spec.name()) || isForced(started)) {
+        } else if (site.state().isStandby() && started.possibleLoss().isEmpty()) {
+            theirs.filter(commit -> !commit.isOn(to) && (mayLose || commit.site != site))
+                    .forEach(commit -> giveUpIn(site, commit));
+        } else if (mayLose) {
             theirs.filter(commit -> !commit.isOn(to)).forEach(this::giveUp);
             started.from().filter(id -> !id.equals(started.to())).ifPresent(replaced::add);
             replaced.addAll(former);
@@ -165,7 +167,7 @@ final class AcknowledgedCommits {
             case ClusterCommand.Reinit(var id) -> {
                 condemned.add(id);
                 if (site.state().isLedBy(id)) {
-                    onlyAt(site, List.of(site.node(id))).forEach(commit -> commit.givenUpIn.add(site.spec.name()));
+                    onlyAt(site, List.of(site.node(id))).forEach(commit -> giveUpIn(site, commit));
                 }
             }
             case ClusterCommand.RemoveCluster(var deleteData) when deleteData ->
@@ -185,8 +187,12 @@ final class AcknowledgedCommits {
     }
 
     private void giveUp(Commit commit) {
-        commit.excused = true;
-        sites.both.forEach(site -> commit.givenUpIn.add(site.spec.name()));
+        sites.both.forEach(site -> giveUpIn(site, commit));
+    }
+
+    private static void giveUpIn(World site, Commit commit) {
+        commit.givenUpIn.add(site.spec.name());
+        commit.excused |= commit.site == site;
     }
 
     private void dataReplaced(Node node, String how) {

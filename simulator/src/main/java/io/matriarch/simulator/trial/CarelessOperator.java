@@ -128,13 +128,18 @@ final class CarelessOperator {
         (empty ? emptyJournal : backup).run();
     }
 
-    /** Whether the inventory has something that the journal has not. */
-    boolean hasToApply() {
+    /** Applies the inventory if the journal lacks some of it; without {@code pg_upstream} if the refusal advises that. */
+    void applyIfNeeded() {
         var state = site.state();
-        return state.lifecycle() != Lifecycle.LEAVING
-                && (state.lifecycle() != Lifecycle.MANAGED
-                        || state.isOutdated()
-                        || state.instances().size() < site.nodes.size());
+        if (state.lifecycle() == Lifecycle.MANAGED
+                && !state.isOutdated()
+                && state.instances().size() == site.nodes.size()) {
+            return;
+        }
+        if (person.answerTo(new ClusterCommand.Apply(inventory)) instanceof CommandAnswer.Refused refused
+                && refused.refusal().sentence().contains("take pg_upstream out")) {
+            promote();
+        }
     }
 
     /** What {@code list} shows, in one line. */

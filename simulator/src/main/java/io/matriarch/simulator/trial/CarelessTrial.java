@@ -261,7 +261,7 @@ final class CarelessTrial {
         var healed = now();
         var shown = new TreeMap<ClusterName, List<ClusterCommand>>();
         while (violations.isEmpty() || shown.isEmpty()) {
-            operators.stream().filter(CarelessOperator::hasToApply).forEach(CarelessOperator::applyAgain);
+            operators.forEach(CarelessOperator::applyIfNeeded);
             var since = now();
             if (waiting.runUntil(BETWEEN_LOOKS, () -> areWhole() && haveWrittenSince(since))) {
                 return;
