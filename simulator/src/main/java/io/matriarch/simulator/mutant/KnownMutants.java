@@ -20,7 +20,8 @@ final class KnownMutants {
                         FailsafeMutants.all(),
                         DeciderMutants.all(),
                         OperationMutants.all(),
-                        SiteMutants.all())
+                        SiteMutants.all(),
+                        DiscardMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -1,0 +1,52 @@
+package io.matriarch.simulator.mutant;
+
+import io.matriarch.simulator.invariant.Invariant;
+import java.util.List;
+
+/** The rewinds by which ordinary commands destroyed acknowledged commits in Matriarch 0.3.0. */
+final class DiscardMutants {
+    private static final int MOST_SEEDS = 5;
+    private static final String RULE = "agent.postgres.internal.DiscardRule#";
+    private static final Mutation FOLLOWS_ANY_UPSTREAM = Mutation.replaceCall(
+            RULE + "after", "protocol.internal.discard.GivenUp#and", "simulator.mutant.DiscardHooks#everything");
+    private static final Mutation FORGETS_OWN_WRITES = Mutation.alwaysReturn(RULE + "wroteItself", Constants.FALSE);
+
+    private DiscardMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                mutant(
+                        "existing-data-is-bootstrapped",
+                        "after remove the declared primary leads, however stale, and the others are rewound to it",
+                        "remove-and-apply-after-a-failover",
+                        // The stale primary acknowledges a write before any member is rewound.
+                        Invariant.LOSS_WITHIN_RPO,
+                        Mutation.alwaysReturn("cluster.AdoptionProgress#react", Constants.EMPTY),
+                        Mutation.alwaysReturn(RULE + "covers", Constants.TRUE)),
+                mutant(
+                        "old-journal-undoes-a-promotion",
+                        "an old journal adopts a promoted cluster as a standby cluster, and it is rewound",
+                        "old-journal-after-a-promotion",
+                        Invariant.COMMITS_VANISH_ONLY_BY_DECISION,
+                        Mutation.alwaysReturn("cluster.FoundCluster#isPromoted", Constants.FALSE),
+                        FORGETS_OWN_WRITES,
+                        FOLLOWS_ANY_UPSTREAM),
+                mutant(
+                        "standby-cluster-follows-a-rebuilt-upstream",
+                        "a standby cluster discards WAL that its upstream has not given up",
+                        "upstream-rebuilt-from-backups",
+                        Invariant.COMMITS_VANISH_ONLY_BY_DECISION,
+                        FOLLOWS_ANY_UPSTREAM),
+                mutant(
+                        "standby-cluster-discards-its-own-writes",
+                        "a promoted cluster that is created again with pg_upstream is rewound",
+                        "promoted-cluster-created-again-as-a-standby",
+                        Invariant.COMMITS_VANISH_ONLY_BY_DECISION,
+                        FORGETS_OWN_WRITES,
+                        FOLLOWS_ANY_UPSTREAM));
+    }
+
+    private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, Family.REPAIR, wrong, List.of(mutations), Exposure.kept(plan), expected, MOST_SEEDS);
+    }
+}
