@@ -20,6 +20,7 @@ public enum Exemption {
             Kind.DESIGN_LIMIT,
             "the leader key was deleted manually while its lease was valid",
             "somebody had deleted the leader key, and its lease went on"),
+    ETCD_EMPTIED(Kind.DESIGN_LIMIT, "a replaced primary returned to an emptied etcd"),
     PROMOTED_BY_HAND(Kind.DESIGN_LIMIT, "the instance was promoted manually", "somebody had promoted it by hand"),
     MACHINE_PAUSED(Kind.DESIGN_LIMIT, "machine stalled past its lease"),
     CLOCK_TOO_SLOW(Kind.DESIGN_LIMIT, "clock slower than the margin covers"),

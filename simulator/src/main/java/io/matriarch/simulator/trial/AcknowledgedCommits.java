@@ -3,6 +3,8 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
@@ -11,6 +13,7 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SiteRequest;
+import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.world.node.Node;
@@ -67,6 +70,11 @@ final class AcknowledgedCommits {
     /** Primaries that a decision has replaced; what they still acknowledge is given up too. */
     private final Set<InstanceId> replaced = new TreeSet<>();
 
+    /** Those of them that an emptied etcd no longer fences, until they stream or a decision chooses them. */
+    private final Set<InstanceId> unfenced = new TreeSet<>();
+
+    private int exemptions;
+
     /** Of failovers that have not ended. */
     private final Set<InstanceId> candidates = new TreeSet<>();
 
@@ -85,9 +93,15 @@ final class AcknowledgedCommits {
         hosts = sites.both.stream().flatMap(site -> site.all().stream()).toList();
     }
 
-    static void watch(TwoSites sites, BiConsumer<Invariant, String> violations) {
+    static AcknowledgedCommits watch(TwoSites sites, BiConsumer<Invariant, String> violations) {
         var commits = new AcknowledgedCommits(sites, violations);
         sites.both.forEach(site -> site.history.listen((_, happening) -> commits.on(site, happening)));
+        return commits;
+    }
+
+    /** How often a replaced primary has served again because etcd was emptied. */
+    int exemptions() {
+        return exemptions;
     }
 
     private void on(World site, Happening happening) {
@@ -96,6 +110,13 @@ final class AcknowledgedCommits {
             case Happening.BecameWritable became -> {
                 replaced.remove(became.instance());
                 newPrimaries.add(became.instance());
+            }
+            case Happening.FaultBegan began
+            when began.fault().fault() instanceof Fault.KeysDeleted ->
+                replaced.stream().filter(site.nodes::containsKey).forEach(unfenced::add);
+            case Happening.StreamingBegan began -> {
+                replaced.remove(began.instance());
+                unfenced.remove(began.instance());
             }
             case Happening.EventPersisted persisted -> onEvent(site, persisted.event());
             case Happening.AgentDecided decided -> decided.entry().events().forEach(event -> onEvent(site, event));
@@ -111,10 +132,17 @@ final class AcknowledgedCommits {
 
     private void acknowledged(World site, Happening.WriteAcknowledged write) {
         var primary = site.node(write.by());
+        var isUnfenced = unfenced.contains(write.by()) && !replaced.contains(write.by());
         if (newPrimaries.remove(write.by())) {
-            judgePrimary(site, primary);
+            if (isUnfenced) {
+                exemptions++;
+            } else {
+                judgePrimary(site, primary);
+            }
         }
         var commit = new Commit(site, write.by(), primary.postgres().readersOf(write.end()));
+        // The real primary cannot have it, but it must not vanish.
+        commit.excused = isUnfenced;
         commits.add(commit);
         if (replaced.contains(write.by())) {
             giveUp(commit);
@@ -125,6 +153,8 @@ final class AcknowledgedCommits {
         switch (event) {
             case FailoverStarted started when decisions.add(started.to() + " " + started.at()) ->
                 onFailover(site, started);
+            case ClusterAdopted adopted -> unfenced.remove(adopted.leader());
+            case BootstrapStarted started -> unfenced.remove(started.leader());
             case FailoverCompleted _ -> candidates.removeIf(site.nodes::containsKey);
             case LeaderRecovered _ -> site.state().leader().map(Leadership::instance).ifPresent(replaced::remove);
             default -> {}
@@ -143,6 +173,7 @@ final class AcknowledgedCommits {
                         || from.filter(commit::isOn).isPresent());
         var mayLose = site.bounds.rpoBytes() > 0 || isForced(started);
         candidates.add(started.to());
+        unfenced.remove(started.to());
         if (started.restored().isPresent()) {
             restores.put(started.to(), theirs.toList());
             started.from().ifPresent(replaced::add);
