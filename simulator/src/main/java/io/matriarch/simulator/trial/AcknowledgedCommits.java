@@ -21,8 +21,10 @@ import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -70,7 +72,10 @@ final class AcknowledgedCommits {
     /** Primaries that a decision has replaced; what they still acknowledge is given up too. */
     private final Set<InstanceId> replaced = new TreeSet<>();
 
-    /** Those of them that an emptied etcd no longer fences, until they stream or a decision chooses them. */
+    /** Members that have not streamed since they were primaries, the latest last. */
+    private final SequencedSet<InstanceId> served = new LinkedHashSet<>();
+
+    /** Those of them that have a successor, and that an emptied etcd no longer fences; until a decision chooses them. */
     private final Set<InstanceId> unfenced = new TreeSet<>();
 
     private int exemptions;
@@ -110,12 +115,19 @@ final class AcknowledgedCommits {
             case Happening.BecameWritable became -> {
                 replaced.remove(became.instance());
                 newPrimaries.add(became.instance());
+                if (!unfenced.contains(became.instance())) {
+                    served.addLast(became.instance());
+                }
             }
             case Happening.FaultBegan began
             when began.fault().fault() instanceof Fault.KeysDeleted ->
-                replaced.stream().filter(site.nodes::containsKey).forEach(unfenced::add);
+                served.reversed().stream()
+                        .filter(site.nodes::containsKey)
+                        .skip(1)
+                        .forEach(unfenced::add);
             case Happening.StreamingBegan began -> {
                 replaced.remove(began.instance());
+                served.remove(began.instance());
                 unfenced.remove(began.instance());
             }
             case Happening.EventPersisted persisted -> onEvent(site, persisted.event());
