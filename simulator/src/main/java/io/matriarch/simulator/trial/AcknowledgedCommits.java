@@ -6,9 +6,11 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderRecovered;
+import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -80,6 +82,12 @@ final class AcknowledgedCommits {
 
     private int exemptions;
 
+    /** The candidate that has yet to be promoted. */
+    private final Map<ClusterName, InstanceId> awaited = new TreeMap<>();
+
+    /** Members that were away at a promotion, which has given up what they still get from the former upstream. */
+    private final Set<InstanceId> missedPromotion = new TreeSet<>();
+
     /** Of failovers that have not ended. */
     private final Set<InstanceId> candidates = new TreeSet<>();
 
@@ -113,7 +121,11 @@ final class AcknowledgedCommits {
         switch (happening) {
             case Happening.WriteAcknowledged write -> acknowledged(site, write);
             case Happening.BecameWritable became -> {
-                replaced.remove(became.instance());
+                awaited.remove(site.spec.name(), became.instance());
+                // A primary that restarts before its successor is promoted is still the predecessor.
+                if (!awaited.containsKey(site.spec.name())) {
+                    replaced.remove(became.instance());
+                }
                 newPrimaries.add(became.instance());
                 if (!unfenced.contains(became.instance())) {
                     served.addLast(became.instance());
@@ -128,6 +140,9 @@ final class AcknowledgedCommits {
             case Happening.StreamingBegan began -> {
                 replaced.remove(began.instance());
                 served.remove(began.instance());
+                if (site.nodes.containsKey(began.upstream())) {
+                    missedPromotion.remove(began.instance());
+                }
                 unfenced.remove(began.instance());
             }
             case Happening.EventPersisted persisted -> onEvent(site, persisted.event());
@@ -167,7 +182,16 @@ final class AcknowledgedCommits {
                 onFailover(site, started);
             case ClusterAdopted adopted -> unfenced.remove(adopted.leader());
             case BootstrapStarted started -> unfenced.remove(started.leader());
-            case FailoverCompleted _ -> candidates.removeIf(site.nodes::containsKey);
+            case PromotionStarted started ->
+                site.all().stream()
+                        .filter(node -> !node.instance().equals(started.leader())
+                                && !node.postgres().isStreamingFrom(started.leader()))
+                        .forEach(node -> missedPromotion.add(node.instance()));
+            case FailoverCompleted _ -> {
+                candidates.removeIf(site.nodes::containsKey);
+                awaited.remove(site.spec.name());
+            }
+            case FailoverAbandoned _ -> awaited.remove(site.spec.name());
             case LeaderRecovered _ -> site.state().leader().map(Leadership::instance).ifPresent(replaced::remove);
             default -> {}
         }
@@ -186,6 +210,8 @@ final class AcknowledgedCommits {
         var mayLose = site.bounds.rpoBytes() > 0 || isForced(started);
         candidates.add(started.to());
         unfenced.remove(started.to());
+        replaced.remove(started.to());
+        awaited.put(site.spec.name(), started.to());
         if (started.restored().isPresent()) {
             restores.put(started.to(), theirs.toList());
             started.from().ifPresent(replaced::add);
@@ -262,6 +288,7 @@ final class AcknowledgedCommits {
         var vanished = commits.stream().filter(this::hasVanished).toList();
         var unnamed = vanished.stream()
                 .filter(commit -> !commit.givenUpIn.contains(id.cluster()))
+                .filter(commit -> commit.site.nodes.containsKey(id) || !missedPromotion.contains(id))
                 .toList();
         if (!unnamed.isEmpty() && !condemned.contains(id)) {
             violations.accept(

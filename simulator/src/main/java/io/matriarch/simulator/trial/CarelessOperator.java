@@ -115,7 +115,8 @@ final class CarelessOperator {
             person.runUntil(Duration.ofSeconds(2), () -> false);
             remove(true);
             restoreOn.accept(site.all().iterator().next().postgres());
-            apply(withoutUpstream());
+            inventory = withoutUpstream();
+            applyAgain();
         });
     }
 

@@ -47,6 +47,7 @@ final class CarelessTrial {
     private final Person waiting;
     private CarelessOperator current;
     private boolean mayNeedConsent;
+    private int faultsOnHosts;
 
     CarelessTrial(
             AkkaRuntime runtime,
@@ -116,6 +117,8 @@ final class CarelessTrial {
     private void on(World site, long at, Happening happening) {
         switch (happening) {
             case Happening.WriteAcknowledged _ -> lastWriteNanos.put(site.spec.name(), at);
+            case Happening.FaultBegan began when began.fault().fault() instanceof Fault.OnNodes -> faultsOnHosts++;
+            case Happening.FaultEnded ended when ended.fault().fault() instanceof Fault.OnNodes -> faultsOnHosts--;
             case Happening.AgentEnded(var instance, var why)
             when why.startsWith("broken: ") ->
                 violated(Invariant.NOTHING_BREAKS, "the agent of %s: %s".formatted(instance, why));
@@ -226,9 +229,11 @@ final class CarelessTrial {
         }
     }
 
-    /** Decisions are about to be forgotten. Only members that have not rejoined yet, and a promoted cluster, depend on them. */
+    /** Decisions are about to be forgotten. Only members that have failed or not rejoined yet, and a promoted cluster, depend on them. */
     private void forgets() {
-        mayNeedConsent |= !areWhole() || (operators.size() > 1 && !sites.both.getLast().state().isStandby());
+        mayNeedConsent |= faultsOnHosts > 0
+                || !areWhole()
+                || (operators.size() > 1 && !sites.both.getLast().state().isStandby());
     }
 
     /** Two sites share a journal; a standby cluster has an orchestrator of its own. */
