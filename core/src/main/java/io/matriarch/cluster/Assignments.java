@@ -101,7 +101,9 @@ public final class Assignments {
     }
 
     private Optional<GivenUp> givenUp() {
-        return state.givenUp().or(() -> state.system().map(GivenUp::nothing));
+        return state.givenUp()
+                .map(known -> state.isStandby() ? known.withoutOpenRanges() : known)
+                .or(() -> state.system().map(GivenUp::nothing));
     }
 
     /** A major upgrade records its primary's timeline before that is promoted, and stays in the state until it has been. */

@@ -94,10 +94,19 @@ final class GivenUpWalTest {
     @Test
     void thePromotionOfAStandbyClusterGivesUpTheRestOfItsUpstreamsTimelines() {
         var upstream = new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432);
-        var state = aStandbyClusterOf(upstream)
+        var following = aStandbyClusterOf(upstream)
                 .state()
-                .evolve(new PromotionStarted(
-                        new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
+                .evolve(new LeaderRecovered(new Epoch(1), instance(1), "rewound", Optional.of(new Timeline(3)), AT));
+        assertThat(((Assignment.Follow) Assignments.of(following, instance(2)).orElseThrow())
+                        .history()
+                        .orElseThrow()
+                        .givenUp()
+                        .orElseThrow()
+                        .ranges())
+                .isEmpty();
+
+        var state = following.evolve(
+                new PromotionStarted(new OperationId("promotion"), SECOND, instance(1), upstream, "declared", AT));
 
         assertThat(ranges(promoted(state, 5))).isEqualTo("1-4@0/0");
     }

@@ -42,24 +42,14 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
     }
 
     private GivenUp decided(GivenUp known) {
-        if (next.isStandby() && SiteRecord.of(next.settings()).generation() == 0) {
-            // What it gave up in an earlier life may be the very timeline that its upstream writes.
-            return GivenUp.nothing(known.system());
+        if (next.isStandby()) {
+            return next.leader().map(leader -> asStandbyCluster(known, leader)).orElse(known);
         }
-        if (before.leader().isEmpty()) {
-            return known;
-        }
-        var leader = before.leader().get();
-        if (event instanceof SiteSwitchAdvanced advanced && advanced.step().phase() == SiteSwitch.Phase.REJOINING) {
-            return known.withHistoryUpTo(
-                    leader.timeline().value(),
-                    before.spentTimeline().orElse(leader.timeline()).value());
-        }
-        if (next.isStandby() || event instanceof ClusterAdopted) {
+        if (before.leader().isEmpty() || event instanceof ClusterAdopted) {
             return known.withoutOpenRanges();
         }
+        var leader = before.leader().get();
         if (before.isStandby()) {
-            // The journal does not follow the timelines of an upstream, so the leader may be on a later one.
             return known.withTimelines(leader.timeline().value(), GivenUp.OPEN);
         }
         if (event instanceof FailoverStarted started) {
@@ -72,6 +62,27 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
             return known.withTimelines(1, advanced.primary().get().timeline().value() - 1);
         }
         return known;
+    }
+
+    /** It holds an open range from the first timeline that it has followed, for its promotion. Assignments leave that out until then. */
+    private GivenUp asStandbyCluster(GivenUp known, Leadership leader) {
+        var timeline = leader.timeline().value();
+        if (event instanceof SiteSwitchAdvanced advanced && advanced.step().phase() == SiteSwitch.Phase.REJOINING) {
+            return known.withoutOpenRanges()
+                    .withHistoryUpTo(
+                            timeline,
+                            before.spentTimeline().orElse(leader.timeline()).value())
+                    .withTimelines(timeline, GivenUp.OPEN);
+        }
+        if (before.isStandby() && before.leader().isPresent() && !(event instanceof ClusterAdopted)) {
+            return known;
+        }
+        // Outside a pair of sites, what it gave up in an earlier life may be the very timeline that its upstream
+        // writes.
+        var own = SiteRecord.of(next.settings()).generation() == 0
+                ? GivenUp.nothing(known.system())
+                : known.withoutOpenRanges();
+        return own.withTimelines(timeline, GivenUp.OPEN);
     }
 
     /** A failover gives up what follows the candidate's position. Where that is not on the primary's timeline, it gives up all that the candidate lacks. */

@@ -52,6 +52,9 @@ final class AcknowledgedCommits {
         /** Whether a primary may run without it. */
         boolean excused;
 
+        /** Whether an operator has consented to go on without it. The next decision may then give it up. */
+        boolean leftOut;
+
         Commit(World site, InstanceId writer, Predicate<VirtualPostgres> readers) {
             this.site = site;
             this.writer = writer;
@@ -178,9 +181,15 @@ final class AcknowledgedCommits {
 
     private void onEvent(World site, ClusterEvent event) {
         switch (event) {
-            case FailoverStarted started when decisions.add(started.to() + " " + started.at()) ->
-                onFailover(site, started);
-            case ClusterAdopted adopted -> unfenced.remove(adopted.leader());
+            case FailoverStarted started
+            when decisions.add(started.to() + " " + started.at()) -> onFailover(site, started);
+            case ClusterAdopted adopted -> {
+                unfenced.remove(adopted.leader());
+                if (isForced(adopted.evidence())) {
+                    commits.forEach(commit ->
+                            commit.leftOut |= commit.site == site && !commit.isOn(site.node(adopted.leader())));
+                }
+            }
             case BootstrapStarted started -> unfenced.remove(started.leader());
             case PromotionStarted started ->
                 site.all().stream()
@@ -192,7 +201,8 @@ final class AcknowledgedCommits {
                 awaited.remove(site.spec.name());
             }
             case FailoverAbandoned _ -> awaited.remove(site.spec.name());
-            case LeaderRecovered _ -> site.state().leader().map(Leadership::instance).ifPresent(replaced::remove);
+            case LeaderRecovered _ ->
+                site.state().leader().map(Leadership::instance).ifPresent(replaced::remove);
             default -> {}
         }
     }
@@ -207,7 +217,10 @@ final class AcknowledgedCommits {
         var theirs = commits.stream()
                 .filter(commit -> former.contains(commit.writer)
                         || from.filter(commit::isOn).isPresent());
-        var mayLose = site.bounds.rpoBytes() > 0 || isForced(started);
+        var mayLose = site.bounds.rpoBytes() > 0 || isForced(started.evidence());
+        commits.stream()
+                .filter(commit -> commit.leftOut && commit.site == site && !commit.isOn(to))
+                .forEach(this::giveUp);
         candidates.add(started.to());
         unfenced.remove(started.to());
         replaced.remove(started.to());
@@ -225,8 +238,8 @@ final class AcknowledgedCommits {
         }
     }
 
-    private static boolean isForced(FailoverStarted started) {
-        return started.evidence().stream()
+    private static boolean isForced(List<Evidence> evidence) {
+        return evidence.stream()
                 .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator(var forced, var _) && forced);
     }
 
@@ -239,8 +252,7 @@ final class AcknowledgedCommits {
                     onlyAt(site, List.of(site.node(id))).forEach(commit -> giveUpIn(site, commit));
                 }
             }
-            case ClusterCommand.RemoveCluster(var deleteData) when deleteData ->
-                condemned.addAll(site.nodes.keySet());
+            case ClusterCommand.RemoveCluster(var deleteData) when deleteData -> condemned.addAll(site.nodes.keySet());
             case ClusterCommand.Site(SiteRequest.Rejoin _, var _) ->
                 onlyAt(site, site.all()).forEach(this::giveUp);
             default -> {}

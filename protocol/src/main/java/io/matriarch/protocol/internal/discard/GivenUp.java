@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record GivenUp(SystemIdentifier system, List<Range> ranges) {
 
-    /** As {@link Range#last}: every timeline before the one that a promotion under way will take. */
+    /** As {@link Range#last}: every timeline before the one that the promotion of a standby cluster will take. */
     public static final int OPEN = Integer.MAX_VALUE;
 
     /** A member that has missed more decisions than this keeps its data. */
@@ -37,7 +37,10 @@ public record GivenUp(SystemIdentifier system, List<Range> ranges) {
         }
 
         boolean includes(Range other) {
-            return first <= other.first && other.last <= last && other.from.isAtLeast(from);
+            return (last == OPEN) == (other.last == OPEN)
+                    && first <= other.first
+                    && other.last <= last
+                    && other.from.isAtLeast(from);
         }
     }
 
