@@ -16,6 +16,9 @@ final class PersistentState {
     /** An orchestrator that was away finds this many in the reports. */
     private static final int MOST_REBUILDS = 8;
 
+    /** No decision that names a position can have known of such a start. */
+    private static final Lsn UNKNOWN_END = new Lsn(Long.MAX_VALUE);
+
     private PersistentState() {}
 
     static void accept(Turn turn, Assignment assignment) {
@@ -42,7 +45,7 @@ final class PersistentState {
     /** A primary that runs has not been replaced, or it would have been stopped. */
     static void tookKeyFromEmptyEtcd(Turn turn) {
         if (!turn.server.isUp() && turn.server.data().isPresent()) {
-            var end = turn.server.endOfWal().orElse(Lsn.ZERO);
+            var end = turn.server.endOfWal().orElse(UNKNOWN_END);
             remember(turn, last -> last.map(known -> known.writable() ? known.unconfirmed(end) : known));
         }
     }

@@ -91,7 +91,7 @@ final class AdoptionProgress {
                 .map(progress -> progress.earlier.waitingFor(progress.found.silent(), DATA));
     }
 
-    /** The answer to {@code failover --force} where the journal has no leader: go on with the members that have reported. */
+    /** The answer to {@code failover --force} where the journal does not know the leader: go on with the members that have reported. */
     static Decision force(DecisionContext context, ClusterCommand.Failover consent) {
         var state = context.state();
         var progress = new AdoptionProgress(state, context.seen(), context.now());
@@ -160,8 +160,8 @@ final class AdoptionProgress {
         if (found.reports().allMatch(report -> report.postgres().system().isEmpty())) {
             return withoutData(consent.isPresent() ? List.of() : silent);
         }
-        if (!EarlierData.concerns(state)) {
-            return found.leader()
+        if (!EarlierData.concerns(state) && !earlier.mayHaveUnseenLeader()) {
+ return found.leader()
                     .map(leader -> adopt(leader, false))
                     .orElseGet(() -> new Step.Wait(
                             "neither etcd nor an agent names an instance of this cluster as the last primary"));

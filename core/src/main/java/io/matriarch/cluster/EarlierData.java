@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the member with the latest history where the journal has no leader: after a {@code remove}, or in an empty journal. */
+/** Finds the member with the latest history where the journal does not know it: after a {@code remove}, or in an empty or outdated journal. */
 record EarlierData(FoundCluster found) {
 
     /** A member that is left out may have led in epochs, and on timelines, of which no reachable one knows. */
@@ -49,17 +49,26 @@ record EarlierData(FoundCluster found) {
             return Optional.of("the last primary %s has no readable data directory; check its volumes. %s"
                     .formatted(withoutData.get().instance(), consent("it")));
         }
-        // Every promotion is in etcd first, so only its last holder can be ahead, unless etcd has lost data.
-        var isInEtcd = claim.filter(last -> !found.epochInEtcd().isBefore(last.epoch()) && !isOutrun(last))
-                .filter(last -> !found.isUnconfirmed(last.instance()))
-                .isPresent();
-        var unknown = isInEtcd
+        var unknown = isInEtcd()
                 ? found.silent().stream()
                         .filter(claim.orElseThrow().instance()::equals)
                         .filter(id -> !found.seen().isHeldBy(id) && !hadSynchronousStandbys(claim.orElseThrow()))
                         .toList()
                 : found.silent();
         return unknown.isEmpty() ? Optional.empty() : Optional.of(waitingFor(unknown, "a later history"));
+    }
+
+    /** Every promotion is in etcd first, so only its last holder can be ahead, unless etcd has lost data. */
+    private boolean isInEtcd() {
+        return found.leader()
+                .filter(last -> !found.epochInEtcd().isBefore(last.epoch()) && !isOutrun(last))
+                .filter(last -> !found.isUnconfirmed(last.instance()))
+                .isPresent();
+    }
+
+    /** Whether a silent member may have led since an outdated journal ended, without etcd knowing it. */
+    boolean mayHaveUnseenLeader() {
+        return found.state().leader().isPresent() && !found.silent().isEmpty() && !isInEtcd();
     }
 
     /** They have all that it has acknowledged, and a failover proves that before it replaces it. */

@@ -270,7 +270,7 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
     StandbySet standbys(Claim leader) {
         return seen.standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
-                .map(set -> state.instances().keySet().containsAll(set.standbys())
+                .map(set -> set.standbys().stream().allMatch(state.instances()::containsKey)
                         ? set
                         : state.quorumOf(set.standbys().stream()
                                 .filter(state.instances()::containsKey)

@@ -158,8 +158,16 @@ final class Crew {
         var profile = profile(state, members, instance);
         if (!supervisors.containsKey(id)) {
             enlist(profile);
-        } else if (!profile.equals(profiles.put(id, profile))) {
+        return;
+        }
+        var before = Optional.ofNullable(profiles.put(id, profile));
+        if (before.filter(profile::equals).isEmpty()) {
             tell(id, new NodeSupervisor.Configure(profile));
+        }
+        if (!before.flatMap(NodeProfile::replacesUntil).equals(profile.replacesUntil())) {
+            // The supervisor drops what it was told before an adoption.
+            assignments.remove(id);
+            works.remove(id);
         }
     }
 
