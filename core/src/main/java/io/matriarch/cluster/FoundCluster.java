@@ -268,12 +268,13 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
     }
 
     StandbySet standbys(Claim leader) {
+        var members = state.instances().keySet();
         return seen.standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
-                .map(set -> set.standbys().stream().allMatch(state.instances()::containsKey)
+                .map(set -> members.containsAll(set.standbys())
                         ? set
                         : state.quorumOf(set.standbys().stream()
-                                .filter(state.instances()::containsKey)
+                                .filter(members::contains)
                                 .toList()))
                 .orElse(StandbySet.NONE);
     }

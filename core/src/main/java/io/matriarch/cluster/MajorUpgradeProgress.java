@@ -210,9 +210,20 @@ final class MajorUpgradeProgress {
         if (state.settings().around().backups().isEmpty()) {
             return List.of(move.at(now, "no backup is taken: the inventory declares none"));
         }
+        if (ownsNoRepository()) {
+            return List.of(move.at(now, "no backup is taken: the cluster owns none of its repositories"));
+        }
         return fullBackup(state, ids, now)
                 .map(backup -> List.of(move.at(now, "taking a full backup"), backup))
                 .orElse(List.of());
+    }
+
+    private boolean ownsNoRepository() {
+        return state.leader()
+                .map(leader -> InstanceRows.archives(state, seen).get(leader.instance()))
+                .filter(archive ->
+                        archive.unarchived().isPresent() && archive.trouble().isPresent())
+                .isPresent();
     }
 
     /** Empty while the leader is busy, and without a repository. */

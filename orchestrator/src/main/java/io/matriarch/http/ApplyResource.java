@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -127,8 +128,9 @@ final class ApplyResource {
                         inventory.clusters().values(),
                         dryRun,
                         (views, conflicts) -> drifts(inventory, views, after)
-                                .thenCompose(drifts ->
-                                        journal.async(() -> draft(inventory, views, drifts, conflicts, moveEtcd)))
+                                .thenCompose(drifts -> withDefaults(inventory, views, after)
+                                        .thenCompose(whole ->
+                                                journal.async(() -> draft(whole, views, drifts, conflicts, moveEtcd))))
                                 .thenCompose(draft -> after.isEmpty()
                                         ? tryRepositories(draft, inventory, views, dryRun)
                                         : CompletableFuture.completedStage(draft))
@@ -219,15 +221,27 @@ final class ApplyResource {
         }
     }
 
+    private CompletionStage<Inventory> withDefaults(Inventory declared, List<ClusterView> views, String after) {
+        var current = states(views);
+        return repositories
+                .map(probes -> probes.expiringByDefault(declared, current, after))
+                .orElseGet(() -> CompletableFuture.completedStage(Set.of()))
+                .thenApply(wouldExpire -> declared.withDefaults(current, wouldExpire));
+    }
+
+    private static SortedMap<ClusterName, ClusterState> states(List<ClusterView> views) {
+        var states = new TreeMap<ClusterName, ClusterState>();
+        views.forEach(view -> states.put(view.state().name(), view.state()));
+        return states;
+    }
+
     private Draft draft(
-            Inventory declared,
+            Inventory inventory,
             List<ClusterView> views,
             SortedMap<ClusterName, DriftReport> drifts,
             List<Placements.Conflict> conflicts,
             boolean moveEtcd) {
-        var current = new TreeMap<ClusterName, ClusterState>();
-        views.forEach(view -> current.put(view.state().name(), view.state()));
-        var inventory = declared.withDefaults(current);
+        var current = states(views);
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         views.forEach(view -> parameters.putAll(view.parameters()));
         return switch (ApplyPlan.of(inventory, current, parameters, clock.instant())) {
@@ -295,10 +309,9 @@ final class ApplyResource {
             var newSecrets = Stream.of(1, 2)
                     .filter(number -> owners.contains(DeclaredSecrets.REPOSITORIES.get(number - 1)))
                     .toList();
-            cluster.spec()
-                    .settings()
-                    .around()
-                    .backups()
+            RepositoryProbes.backups(cluster)
+                    .flatMap(_ -> draft.inventory().cluster(name))
+                    .flatMap(RepositoryProbes::backups)
                     .ifPresent(backups -> checks.add(new RepositoryCheck(
                             cluster.spec(),
                             backups,

@@ -19,8 +19,9 @@ final class DefaultRetention {
      * The declaration without a retention for the default repository; empty if the default may stay.
      *
      * @param state of the cluster with that name, even if it was removed: its backups are still there
+     * @param wouldExpire whether its hosts have more backups than the default keeps
      */
-    static Optional<DeclaredCluster> lifted(DeclaredCluster declared, ClusterState state) {
+    static Optional<DeclaredCluster> lifted(DeclaredCluster declared, ClusterState state, boolean wouldExpire) {
         var location = BackrestOptions.location(BackupSpec.LOCAL, 1);
         var keptMore = state.settings()
                 .around()
@@ -31,7 +32,7 @@ final class DefaultRetention {
         var settings = declared.spec().settings();
         return settings.around()
                 .backups()
-                .filter(_ -> keptMore)
+                .filter(_ -> keptMore || wouldExpire)
                 .flatMap(backups -> IntStream.rangeClosed(1, backups.repositories())
                         .filter(number ->
                                 BackrestOptions.location(backups, number).equals(location))

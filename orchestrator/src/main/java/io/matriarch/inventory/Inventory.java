@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -35,8 +36,14 @@ public record Inventory(
 
     /** With the defaults that depend on whether a cluster is among {@code current}. */
     public Inventory withDefaults(Map<ClusterName, ClusterState> current) {
+        return withDefaults(current, Set.of());
+    }
+
+    /** The same, with no default retention for the clusters whose existing backups it would expire. */
+    public Inventory withDefaults(Map<ClusterName, ClusterState> current, Set<ClusterName> wouldExpire) {
         return DiskDefaults.decided(
-                TlsDefaults.decided(UnsaidBackups.decided(SitePairs.inForce(this, current), current), current),
+                TlsDefaults.decided(
+                        UnsaidBackups.decided(SitePairs.inForce(this, current), current, wouldExpire), current),
                 current);
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -26,6 +27,11 @@ public final class UnsaidBackups {
      * @param current every cluster that was ever registered, whatever its lifecycle
      */
     public static Inventory decided(Inventory inventory, Map<ClusterName, ClusterState> current) {
+        return decided(inventory, current, Set.of());
+    }
+
+    static Inventory decided(
+            Inventory inventory, Map<ClusterName, ClusterState> current, Set<ClusterName> wouldExpire) {
         var clusters = new TreeMap<>(inventory.clusters());
         var with = new ArrayList<ClusterName>();
         var without = new ArrayList<ClusterName>();
@@ -56,8 +62,8 @@ public final class UnsaidBackups {
         notice(without, "backups are not enabled; set %s: true to enable them, or false to silence this notice")
                 .ifPresent(notices::add);
         var kept = new ArrayList<ClusterName>();
-        clusters.replaceAll((name, declared) -> Optional.ofNullable(current.get(name))
-                .flatMap(state -> DefaultRetention.lifted(declared, state))
+        clusters.replaceAll((name, declared) -> DefaultRetention.lifted(
+                        declared, current.getOrDefault(name, ClusterState.unknown(name)), wouldExpire.contains(name))
                 .map(lifted -> {
                     kept.add(name);
                     return lifted;

@@ -60,6 +60,18 @@ class UnsaidBackupsTest {
     }
 
     @Test
+    void theDefaultRetentionIsLiftedWhereItWouldExpireBackupsThatTheJournalDoesNotKnow() {
+        var unsaid = accepted(ordersWith());
+        var two = accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 2 } }"));
+        var orders = unsaid.clusters().keySet();
+
+        assertThat(backups(unsaid.withDefaults(Map.of(), orders)).map(BackupSpec::retainedFull))
+                .contains(Retention.UNLIMITED);
+        assertThat(backups(two.withDefaults(Map.of(), orders)).map(BackupSpec::retainedFull))
+                .contains(2);
+    }
+
+    @Test
     void theDefaultRetentionNeverReplacesAHigherOne() {
         var four = accepted(ordersWith("pgbackrest_repo: { local: { retention_full: 4 } }"));
 

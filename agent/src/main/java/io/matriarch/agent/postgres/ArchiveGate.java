@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Keeps archive_command out of repositories that this cluster does not own. While the file {@code read-only-N} exists, WAL for repository
@@ -28,7 +29,16 @@ record ArchiveGate(Home home, ServerFiles files) {
     }
 
     private boolean isOff(List<String> configuration) throws IOException {
-        return configuration.contains(OFF) && !id().equals(OwnerId.ORIGINAL);
+        return configuration.contains(OFF) && !hasArchived();
+    }
+
+    /** An inventory that still says {@code archive: false} is applied again after a removal, or to an empty journal. */
+    private boolean hasArchived() throws IOException {
+        return id().equals(OwnerId.ORIGINAL) || OwnerId.read(archivingId()).equals(Optional.of(id()));
+    }
+
+    private Path archivingId() {
+        return home.directory().resolve("owner-id.archives");
     }
 
     boolean isOpen(BackrestRepository repository) {
@@ -55,10 +65,22 @@ record ArchiveGate(Home home, ServerFiles files) {
 
     void record(BackrestRepository repository, String owner) throws IOException {
         synchronized (LOCK) {
-            if (!lastOwner(repository.configuration()).equals(owner)) {
+            if (!OwnerId.read(ownerFile(repository.configuration())).equals(Optional.of(owner))) {
                 files.write(ownerFile(repository.configuration()), owner + "\n");
             }
             follow(configuration(), true);
+        }
+    }
+
+    /** The next cluster on this host has seen none of them. */
+    void forgetOwners() throws IOException {
+        var directory = Repositories.fileOf(new BackrestFiles(home), List.of()).getParent();
+        if (directory != null && Files.isDirectory(directory)) {
+            try (var owners = Files.newDirectoryStream(directory, "*.owner")) {
+                for (var owner : owners) {
+                    Files.deleteIfExists(owner);
+                }
+            }
         }
     }
 
@@ -78,6 +100,9 @@ record ArchiveGate(Home home, ServerFiles files) {
     }
 
     private void follow(List<String> configuration, boolean opens) throws IOException {
+        if (!configuration.contains(OFF) && !hasArchived()) {
+            files.write(archivingId(), id() + "\n");
+        }
         var backrest = new BackrestFiles(home);
         for (var number = 1; number <= 2; number++) {
             var options = Repositories.linesOf(Integer.toString(number), configuration);

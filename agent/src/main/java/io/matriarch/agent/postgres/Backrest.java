@@ -96,9 +96,11 @@ public final class Backrest implements Backups {
             var found = leads
                     ? watch.asPrimary(settings, backups, declared, hasRoom)
                     : watch.asStandby(settings, backups, declared, hasRoom);
-            expiry.resume(declared.stream()
-                    .filter(repository -> leads && ownership.mayPush(repository))
-                    .toList());
+            expiry.resume(
+                    declared.stream()
+                            .filter(repository -> leads && ownership.mayPush(repository))
+                            .toList(),
+                    backups);
             return new ArchiveReport(
                     found.backups(),
                     found.archivedUpTo(),

@@ -36,7 +36,7 @@ final class BackupExpiry {
         boolean stillOwns() throws IOException;
     }
 
-    private record Due(List<String> command, OwnerCheck check) {}
+    private record Due(List<String> command, BackupSpec declared, OwnerCheck check) {}
 
     private final Ticker ticker;
 
@@ -102,6 +102,7 @@ final class BackupExpiry {
                         retention.byDays() || damaged == 0
                                 ? List.of("expire")
                                 : List.of("--repo1-retention-full=" + raised, "expire"),
+                        declared,
                         check));
     }
 
@@ -119,9 +120,10 @@ final class BackupExpiry {
         return stored.backup().type() == BackupType.FULL;
     }
 
-    /** Catches up after a hold, without blocking. */
-    void resume(List<BackrestRepository> declared) {
-        due.keySet().retainAll(declared);
+    /** Catches up after a hold, without blocking. What was allowed under another declaration waits for the next backup. */
+    void resume(List<BackrestRepository> owned, BackupSpec declared) {
+        due.keySet().retainAll(owned);
+        due.values().removeIf(expiry -> !expiry.declared().equals(declared));
         if (!due.isEmpty() && held.hasPassed()) {
             Thread.ofVirtual().name("expire").start(() -> {
                 if (lock.tryLock()) {

@@ -35,17 +35,6 @@ enum BranchPrivileges {
     private static final Duration ANSWER = Duration.ofMinutes(2);
     private static final int PAGE = 500;
 
-    /** One row for each object, with its own privileges and those of its columns. PUBLIC has the empty name. */
-    private static final String OBJECTS = """
-        SELECT kind, name, id, pg_get_userbyid(owner) AS owner, acl IS NULL AND id < 16384 AS untouched,
-            (SELECT coalesce(jsonb_agg(jsonb_build_object(
-                'grantee', CASE e.grantee WHEN 0 THEN '' ELSE pg_get_userbyid(e.grantee) END,
-                'privilege', e.privilege_type, 'grantable', e.is_grantable, 'col', l.col, 'direct', e.grantor = owner)), '[]')
-            FROM (SELECT NULL::name, coalesce(acl, initial) UNION ALL SELECT attname, attacl FROM pg_attribute
-                WHERE kind = 'TABLE' AND attrelid = id AND attacl IS NOT NULL AND NOT attisdropped) l(col, items),
-                aclexplode(nullif(l.items, '{}')) e) AS grants
-        FROM (%s) o(kind, name, owner, acl, initial, id)""";
-
     /** A sequence of a column changes its owner with its table. An old function must not run with a new owner's rights. */
     private static final String OWNERS = """
         DO $$ DECLARE o record; BEGIN
@@ -103,7 +92,7 @@ enum BranchPrivileges {
      * @throws BranchSource.Unknown if production does not answer
      */
     void follow(Sql production, Sql branch) throws IOException {
-        var query = OBJECTS.formatted(objects);
+        var query = withPrivileges(objects);
         BranchSource.values(
                 production,
                 ANSWER,
@@ -124,5 +113,18 @@ enum BranchPrivileges {
 
     private static List<String> fetch(Sql production) throws IOException {
         return BranchSource.values(production, ANSWER, "FETCH %d FROM objects".formatted(PAGE));
+    }
+
+    /** One row for each object, with its own privileges and those of its columns. PUBLIC has the empty name. */
+    private static String withPrivileges(String objects) {
+        return """
+        SELECT kind, name, id, pg_get_userbyid(owner) AS owner, acl IS NULL AND id < 16384 AS untouched,
+            (SELECT coalesce(jsonb_agg(jsonb_build_object(
+                'grantee', CASE e.grantee WHEN 0 THEN '' ELSE pg_get_userbyid(e.grantee) END,
+                'privilege', e.privilege_type, 'grantable', e.is_grantable, 'col', l.col, 'direct', e.grantor = owner)), '[]')
+            FROM (SELECT NULL::name, coalesce(acl, initial) UNION ALL SELECT attname, attacl FROM pg_attribute
+                WHERE kind = 'TABLE' AND attrelid = id AND attacl IS NOT NULL AND NOT attisdropped) l(col, items),
+                aclexplode(nullif(l.items, '{}')) e) AS grants
+        FROM (%s) o(kind, name, owner, acl, initial, id)""".formatted(objects);
     }
 }

@@ -176,11 +176,7 @@ final class CatalogGuard {
                     pooledDue = Deadline.in(AFTER_BLOCKED_LOGIN, ticker);
                     return;
                 }
-                run(
-                                inside,
-                                pass,
-                                connection ->
-                                        pass.repair().passwordLookup(connection, asker.getKey(), asker.getValue()))
+                run(inside, pass, connection -> pass.repair().passwordLookup(connection, asker.getKey()))
                         .ifPresent(remaining -> problems.put(POOLER + asker.getKey(), remaining));
             }
         }

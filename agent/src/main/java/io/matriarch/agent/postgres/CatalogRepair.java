@@ -96,12 +96,11 @@ final class CatalogRepair {
         return steps;
     }
 
+    /** A {@code pool_auth_user} is not among them: it is a user's role, and may be an application's own. */
     private List<RoleSpec> sidecarRoles() {
-        var askers = cluster.askers();
         return cluster.allRoles().stream()
-                .filter(role -> askers.containsValue(role.name())
-                        || (cluster.around().metrics().isPresent()
-                                && role.name().equals(MetricsSpec.ROLE.name())))
+                .filter(role ->
+                        cluster.around().metrics().isPresent() && role.name().equals(MetricsSpec.ROLE.name()))
                 .toList();
     }
 
@@ -124,12 +123,10 @@ final class CatalogRepair {
     }
 
     /** Inside a database in which the pooler looks up passwords. */
-    List<SqlStep> passwordLookup(Connection connection, DatabaseName database, RoleName asker) throws SQLException {
-        var steps = new ArrayList<>(login(connection, asker, database));
-        if (!PasswordLookup.isThere(connection, database, cluster)) {
-            steps.addAll(PasswordLookup.plan(database, cluster));
-        }
-        return steps;
+    List<SqlStep> passwordLookup(Connection connection, DatabaseName database) throws SQLException {
+        return PasswordLookup.isThere(connection, database, cluster)
+                ? List.of()
+                : PasswordLookup.plan(database, cluster);
     }
 
     /** Exempts the replication role from libraries and triggers that run at login. The list of libraries is not empty, because pg_dump writes invalid SQL for that. */

@@ -255,6 +255,7 @@ final class Provisioning {
     void deleteAll() throws IOException {
         replacement.deleteAll();
         owner.retire();
+        new ArchiveGate(home, files).forgetOwners();
         forgetDamage();
     }
 

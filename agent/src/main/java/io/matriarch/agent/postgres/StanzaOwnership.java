@@ -60,18 +60,17 @@ final class StanzaOwnership {
         if (stanza.backups().findAny().isPresent()) {
             return stanza.owner().map(StanzaOwner::id).orElse(OwnerId.ORIGINAL);
         }
-        // Without a backup no ID is stored. The WAL may be that of the cluster of the same name that this one was
-        // copied from.
+        // Without a backup no ID is stored. The WAL may be that of a source with the same name, and a volume that is
+        // not mounted looks empty.
         var mayBeOfSource = stanza.current().flatMap(Stanza.Archive::newestWal).isPresent()
                 && settings.cluster()
                         .inside()
                         .origin()
-                        .filter(origin ->
+                        .map(origin ->
                                 origin.cluster().equals(settings.instance().cluster()))
-                        .isPresent();
-        return mayBeOfSource && !gate.id().equals(OwnerId.ORIGINAL)
-                ? ArchiveGate.lastOwner(repository.configuration())
-                : gate.id();
+                        .orElse(true);
+        return OwnerId.read(ArchiveGate.ownerFile(repository.configuration()))
+                .orElse(mayBeOfSource ? OwnerId.ORIGINAL : gate.id());
     }
 
     /**

@@ -150,6 +150,37 @@ class StanzaOwnershipIT {
     }
 
     @Test
+    void anOlderInventoryDoesNotTurnArchivingOffAgain() throws IOException {
+        production(1);
+        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false));
+        var recovered = copy(1, repository("first", 1), off).member(1);
+        var created = recovered.settings();
+        var lifted = withInterior(
+                created, new Interior(List.of(), List.of(), Optional.empty(), Optional.of(PITR)), Optional.empty());
+        Herd.assertDone(recovered.server().reconfigure(lifted));
+        Herd.assertDone(backrest(recovered).takeOver(lifted, _ -> {}));
+
+        Herd.assertDone(recovered.server().reconfigure(created));
+
+        assertThat(isStored("first", archiveSegment(recovered))).isTrue();
+        assertThat(look(recovered).trouble()).isEmpty();
+    }
+
+    @Test
+    void aCopyDoesNotClaimAStanzaWhoseVolumeIsNotMounted() throws IOException {
+        Herd.assertDone(production(1).server().kill());
+        var copy = copy(1, repository("first", 1), PITR).member(1);
+        assertThat(look(copy).unarchived()).contains(true);
+
+        Files.move(shared.resolve("first"), shared.resolve("unmounted"));
+        assertThat(look(copy).unarchived()).contains(true);
+        files.deleteTree(shared.resolve("first"));
+        Files.move(shared.resolve("unmounted"), shared.resolve("first"));
+
+        assertThat(isStored("first", archiveSegment(copy))).isFalse();
+    }
+
+    @Test
     void aClusterThatReplacesACopyDoesNotContinueTheStanzaOfItsSource() throws IOException {
         var system = production(1).report().system();
         var untouched = contents("first");
@@ -230,18 +261,7 @@ class StanzaOwnershipIT {
     private static Herd.Animal rebuild(
             Herd.Animal host,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> former) {
-        var old = host.settings();
-        var settings = new ServerSettings(
-                old.instance(),
-                old.address(),
-                old.cluster().withInterior(Interior.NONE),
-                old.members(),
-                old.postgresPassword(),
-                old.replicationPassword(),
-                old.rolePasswords(),
-                old.backupSecrets(),
-                old.baselines(),
-                former);
+        var settings = withInterior(host.settings(), Interior.NONE, former);
         var rebuilt = new Herd.Animal(host.server(), settings, host.home());
         Herd.assertDone(host.server().reconfigure(settings));
         Herd.assertDone(host.server().initialize(_ -> {}));
@@ -249,6 +269,23 @@ class StanzaOwnershipIT {
         Herd.awaitState(rebuilt, ServerState.RUNNING);
         Herd.assertDone(host.server().converge());
         return rebuilt;
+    }
+
+    private static ServerSettings withInterior(
+            ServerSettings old,
+            Interior interior,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> former) {
+        return new ServerSettings(
+                old.instance(),
+                old.address(),
+                old.cluster().withInterior(interior),
+                old.members(),
+                old.postgresPassword(),
+                old.replicationPassword(),
+                old.rolePasswords(),
+                old.backupSecrets(),
+                old.baselines(),
+                former);
     }
 
     private Herd herd(int size, ClusterSettings declared) {

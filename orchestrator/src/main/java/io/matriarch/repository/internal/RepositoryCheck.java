@@ -63,12 +63,14 @@ public record RepositoryCheck(
      *
      * @param replacesArchiveCommand whether a server archives by a command that is not Matriarch's
      * @param destroys the backups that the declared retention deletes, unless the present one deletes the same
+     * @param exceedsDefault whether a host's default repository has more full backups than the default retention keeps
      */
     public record Verdict(
             List<InventoryError> errors,
             List<String> notices,
             boolean replacesArchiveCommand,
-            List<Destruction> destroys) {}
+            List<Destruction> destroys,
+            boolean exceedsDefault) {}
 
     /** From all hosts where something changes, and otherwise from new ones: a store that is down blocks no unrelated change. */
     public List<Probe> probes() {
@@ -164,7 +166,20 @@ public record RepositoryCheck(
                 List.copyOf(errors.values()),
                 List.copyOf(notices),
                 archives && present.isPresent() && before().isEmpty(),
-                List.copyOf(destroys));
+                List.copyOf(destroys),
+                results.stream().anyMatch(this::exceedsDefault));
+    }
+
+    /** A host that is added to a cluster has no say in the retention that is in force. */
+    private boolean exceedsDefault(Result result) {
+        var repository = result.probe().repository();
+        return changes(repository)
+                && BackrestOptions.location(backups, repository).isEmpty()
+                && result.reply() instanceof RepositoryHosts.Reply.Tried reply
+                && reply.backups().stream()
+                                .filter(backup -> backup.label().endsWith("F"))
+                                .count()
+                        > BackupSpec.LOCAL.retainedFull();
     }
 
     /** A new copy expires nothing before a takeover, which has a plan of its own. */

@@ -2,6 +2,7 @@ package io.matriarch.protocol.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.ClusterAdopted;
+import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.FoundHistory;
 import java.time.Instant;
 import java.util.List;
@@ -20,12 +21,13 @@ public record Adoption(
     static ClusterState onOutdated(ClusterState state) {
         return state.but()
                 .adoption(Optional.of(new Adoption(true, state.replacesUntil())))
+                .catalog(CatalogState::closed)
                 .build();
     }
 
     /**
      * A parameter rollout starts again, because it restarts only servers that report a pending restart. A rolling restart may have ended since,
-     * and a schedule may have been cancelled, so both are dropped.
+     * and a schedule may have been cancelled, so both are dropped. So is a generation of the catalog, unless the adopting {@code apply} has opened it.
      */
     static ClusterState onAdopted(ClusterState state, ClusterAdopted e) {
         var next = state.but()
@@ -43,6 +45,9 @@ public record Adoption(
                 .upstream(e.upstream())
                 .paused(e.paused())
                 .handsOff(e.handsOff());
+        if (state.leader().isPresent() && !state.isOutdated()) {
+            next.catalog(CatalogState::closed);
+        }
         if (state.rollout().flatMap(Rollout::restart).isPresent()) {
             next.endRollout();
         }

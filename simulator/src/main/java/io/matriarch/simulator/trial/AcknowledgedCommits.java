@@ -137,7 +137,7 @@ final class AcknowledgedCommits {
             case Happening.FaultBegan began
             when began.fault().fault() instanceof Fault.KeysDeleted ->
                 served.reversed().stream()
-                        .filter(site.nodes::containsKey)
+                        .filter(site.nodes.keySet()::contains)
                         .skip(1)
                         .forEach(unfenced::add);
             case Happening.StreamingBegan began -> {
@@ -197,7 +197,7 @@ final class AcknowledgedCommits {
                                 && !node.postgres().isStreamingFrom(started.leader()))
                         .forEach(node -> missedPromotion.add(node.instance()));
             case FailoverCompleted _ -> {
-                candidates.removeIf(site.nodes::containsKey);
+                candidates.removeIf(site.nodes.keySet()::contains);
                 awaited.remove(site.spec.name());
             }
             case FailoverAbandoned _ -> awaited.remove(site.spec.name());

@@ -1,8 +1,10 @@
 package io.matriarch.simulator.trial;
 
 import io.matriarch.cluster.RunningOperations;
+import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
@@ -48,6 +50,7 @@ final class CarelessTrial {
     private CarelessOperator current;
     private boolean mayNeedConsent;
     private int faultsOnHosts;
+    private Optional<Map.Entry<CarelessOperator, Timeline>> upstreamAtMissedPromotion = Optional.empty();
 
     CarelessTrial(
             AkkaRuntime runtime,
@@ -206,7 +209,12 @@ final class CarelessTrial {
                     current.applyAgain();
                 }
             }
-            case PROMOTE -> current.promote();
+            case PROMOTE -> {
+                if (faultsOnHosts > 0 && current.site.state().isStandby() && upstreamAtMissedPromotion.isEmpty()) {
+                    upstreamAtMissedPromotion = timelineBeside(current).map(timeline -> Map.entry(current, timeline));
+                }
+                current.promote();
+            }
             case REMOVE -> {
                 forgets();
                 current.remove(false);
@@ -285,7 +293,8 @@ final class CarelessTrial {
             if (now() - healed > PATIENCE.toNanos()) {
                 violated(Invariant.CONVERGES_AFTER_HEALING, "the advice has not made the clusters whole: " + list());
             }
-            if (mayNeedConsent && sites.both.stream().allMatch(site -> site.state().isStandby())) {
+            if (mayNeedConsent
+                    && sites.both.stream().allMatch(site -> site.state().isStandby())) {
                 // Each was declared a standby of the other.
                 operators.getFirst().promoteByAnyMeans();
             }
@@ -295,12 +304,27 @@ final class CarelessTrial {
                 var lasting = before.orElse(List.of()).stream()
                         .filter(advice::contains)
                         .toList();
-                if (!mayNeedConsent && !lasting.isEmpty()) {
+                if (!mayNeedConsent && !mayHaveFollowedFormerUpstream() && !lasting.isEmpty()) {
                     violated(Invariant.CONVERGES_AFTER_HEALING, "an operator is needed without a reason: " + list());
                 }
                 followOne(operator, lasting, random);
             }
         }
+    }
+
+    /** A member that has missed a promotion may follow the former upstream to a new timeline, of which that decision knew nothing. */
+    private boolean mayHaveFollowedFormerUpstream() {
+        return upstreamAtMissedPromotion
+                .filter(then -> !timelineBeside(then.getKey()).equals(Optional.of(then.getValue())))
+                .isPresent();
+    }
+
+    private Optional<Timeline> timelineBeside(CarelessOperator operator) {
+        return operators.stream()
+                .filter(other -> !other.equals(operator))
+                .findFirst()
+                .flatMap(other -> other.site.state().leader())
+                .map(Leadership::timeline);
     }
 
     private String list() {

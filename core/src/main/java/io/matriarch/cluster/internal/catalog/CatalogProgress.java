@@ -64,9 +64,18 @@ public final class CatalogProgress {
         return state.leader()
                 .filter(leader ->
                         server(seen, leader).filter(PostgresReport::isWritable).isPresent())
+                .filter(leader -> !hasLaterEpoch(state, seen, leader))
                 .filter(leader -> progress(report(seen, leader), open.get()).isEmpty())
                 .map(leader -> new ToAgent.ChangeCatalog(
                         open.get(), state.settingsOf(leader.instance()).contentsMark()));
+    }
+
+    /** The journal is older than the cluster then, and the generation may have ended since. */
+    private static boolean hasLaterEpoch(ClusterState state, Observations seen, Leadership leader) {
+        return seen.node(leader.instance())
+                .word()
+                .filter(report -> state.epoch().isBefore(report.accepted()))
+                .isPresent();
     }
 
     private static Optional<ClusterEvent> change(
@@ -101,7 +110,8 @@ public final class CatalogProgress {
                             ? order.openedAt()
                             : leader.since();
             return order.retries().isEmpty() && now.isAfter(since.plus(LIMIT))
-                    ? Optional.of("no primary has confirmed it within an hour; run `matriarch apply` again")
+                    ? Optional.of(
+                            "no primary has confirmed it within an hour; run `matriarch apply` again, and for a drop, once without its entry and once with it")
                     : Optional.empty();
         });
     }

@@ -14,6 +14,7 @@ import io.matriarch.protocol.event.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.ClusterRemoved;
 import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
@@ -88,6 +89,18 @@ class CatalogDecisionsTest {
         var answer = new DriftReport(List.of(), Optional.empty(), SHOP_EXISTS.drops()).withoutDropsOf(WITHOUT_SHOP);
         var scene = declared(WITH_APP).commanded(apply(WITHOUT_SHOP, answer.findings()));
         assertThat(open(scene)).isEmpty();
+    }
+
+    @Test
+    void aDropThatWasOpenInAnOutdatedJournalIsNotOrderedAgain() {
+        var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
+        assertThat(open(scene)).isPresent();
+
+        scene.happened(new JournalOutdated(List.of(), scene.now()));
+
+        assertThat(open(scene)).isEmpty();
+        assertThat(CatalogDecisions.drops(scene.state(), WITHOUT_SHOP, SHOP_EXISTS))
+                .isEmpty();
     }
 
     @Test
