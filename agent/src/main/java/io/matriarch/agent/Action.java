@@ -85,7 +85,13 @@ public sealed interface Action {
     record HangUp(long channel) implements Action {}
 
     /** Look what of the inside of the server somebody has changed by hand, and answer that channel. */
-    record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {}
+    record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {
+
+        /** For a plan that drops nothing. */
+        public FindDrift(long channel, long question) {
+            this(channel, question, List.of());
+        }
+    }
 
     /** Tell every channel. */
     record Tell(AgentReport report) implements Action {}

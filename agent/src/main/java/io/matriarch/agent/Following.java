@@ -11,7 +11,9 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Supplies;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
+import io.matriarch.protocol.internal.discard.LastLeader;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.time.Duration;
@@ -236,7 +238,7 @@ final class Following {
     }
 
     private static void whenUnknown(Turn turn, Upstream leader, String why) {
-        if (isOutside(turn)) {
+        if (mayFollowUnchecked(turn)) {
             turn.serve(new ServerWork.Follow(leader));
         } else if (isLeftByAnother(turn, leader)) {
             turn.serve(new ServerWork.Detach());
@@ -250,7 +252,7 @@ final class Following {
      * disk has said where it stands.
      */
     private static void whenUntold(Turn turn, Upstream leader, boolean advancing) {
-        if (isOutside(turn)) {
+        if (mayFollowUnchecked(turn)) {
             turn.serve(new ServerWork.Follow(leader));
         } else if (advancing && isLeftByAnother(turn, leader)) {
             turn.serve(new ServerWork.Detach());
@@ -283,9 +285,21 @@ final class Following {
                         .isPresent();
     }
 
-    /** A server of another cluster may ship its WAL and not let us ask. */
-    private static boolean isOutside(Turn turn) {
-        return turn.isToLead();
+    /**
+     * A server of another cluster may ship its WAL and not let us ask. Not to a member on a timeline that this cluster wrote itself, where
+     * that server may have other WAL.
+     */
+    private static boolean mayFollowUnchecked(Turn turn) {
+        var timeline = turn.server.seen().timeline();
+        return turn.isToLead()
+                && ownTimeline(turn)
+                        .filter(own -> timeline.filter(current -> own.compareTo(current) < 0)
+                                .isEmpty())
+                        .isEmpty();
+    }
+
+    private static Optional<Timeline> ownTimeline(Turn turn) {
+        return turn.pledge.stored().lastLeader().flatMap(LastLeader::ownTimeline);
     }
 
     static boolean isStreamingFrom(Turn turn, Upstream leader) {
@@ -496,7 +510,12 @@ final class Following {
     private static void startUndecided(Turn turn, Upstream leader, DataDirectory.Present whole, String why) {
         turn.blockedBy(why);
         if (whole.standby()) {
-            turn.serve(isOutside(turn) ? new ServerWork.StartStandby(leader) : new ServerWork.StartAlone());
+            turn.serve(mayFollowUnchecked(turn) ? new ServerWork.StartStandby(leader) : new ServerWork.StartAlone());
+        } else if (turn.isToLead()
+                && ownTimeline(turn).isPresent()
+                && turn.repair.fit().orElse(null) instanceof Fit.Unknown) {
+            // A standby cluster serves reads while its upstream is away.
+            turn.serve(new ServerWork.StartAlone());
         } else if (RepairProgress.beginCheck(turn, SHOULD_STREAM)) {
             turn.serve(new ServerWork.CheckFit(leader));
         }

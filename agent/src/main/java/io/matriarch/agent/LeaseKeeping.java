@@ -279,7 +279,7 @@ final class LeaseKeeping {
         switch (acquisition) {
             case Acquisition.Taken(var lease, var standbys, var etcdWasEmpty) -> {
                 if (etcdWasEmpty) {
-                    PersistentState.tookKeyFromEmptyEtcd(turn);
+                    PersistentState.foundEtcdEmpty(turn);
                 }
                 Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.taken(
@@ -341,6 +341,7 @@ final class LeaseKeeping {
                     new LeaseCall.Acquire(
                             lead.epoch(), new Claim(first.standbys(), Optional.empty(), Optional.empty(), true)));
         } else {
+            PersistentState.foundEtcdEmpty(turn);
             lose(turn, why);
         }
     }

@@ -43,7 +43,7 @@ final class PersistentState {
     }
 
     /** A primary that runs has not been replaced, or it would have been stopped. */
-    static void tookKeyFromEmptyEtcd(Turn turn) {
+    static void foundEtcdEmpty(Turn turn) {
         if (!turn.server.isUp() && turn.server.data().isPresent()) {
             var end = turn.server.endOfWal().orElse(UNKNOWN_END);
             remember(turn, last -> last.map(known -> known.writable() ? known.unconfirmed(end) : known));

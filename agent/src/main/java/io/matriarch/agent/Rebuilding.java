@@ -122,7 +122,25 @@ record Rebuilding(
                 .ifPresent(_ -> set(
                         turn,
                         new Rebuilding(
-                                Optional.of(discard), turn.server.storage().rebuild().recorded, false, 0)));
+                                Optional.of(unlessBegun(turn, discard)),
+                                turn.server.storage().rebuild().recorded,
+                                false,
+                                0)));
+    }
+
+    /** A rewind that has failed leaves a directory that looks like a primary's. Its commits are still those that were given up. */
+    private static WalStorage.Discard.Known unlessBegun(Turn turn, WalStorage.Discard.Known discard) {
+        var begun = turn.pledge.stored().rebuilds().reversed().stream()
+                .findFirst()
+                .flatMap(Rebuild::wal)
+                .filter(last -> !last.beyondDecision() && last.commits().isPresent());
+        return discard.wal()
+                .filter(wal -> begun.filter(last -> last.timeline().equals(wal.timeline())
+                                && last.from().equals(wal.from())
+                                && last.commits().equals(wal.commits()))
+                        .isPresent())
+                .map(wal -> new WalStorage.Discard.Known(Optional.of(wal.permitted()), discard.unreadable()))
+                .orElse(discard);
     }
 
     /** An upstream that no agent runs any more never publishes. In the end the member keeps its data, and serves reads again. */

@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
+import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.discard.GivenUp;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +96,17 @@ public sealed interface ServerWork {
 
     record VerifyWal(List<Upstream> members) implements OnStorage {}
 
-    record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {}
+    record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {
+
+        /** For an agent that remembers no leader, outside a reinit. */
+        public AssessDiscard(Upstream upstream, Optional<RecordedHistory> history) {
+            this(upstream, new DiscardRule.Grounds(history, Optional.empty(), false));
+        }
+
+        public Optional<RecordedHistory> history() {
+            return grounds.history();
+        }
+    }
 
     record QuarantineWal(DiscardedWal wal) implements OnStorage {}
 

@@ -161,7 +161,7 @@ final class AdoptionProgress {
             return withoutData(consent.isPresent() ? List.of() : silent);
         }
         if (!EarlierData.concerns(state) && !earlier.mayHaveUnseenLeader()) {
- return found.leader()
+            return found.leader()
                     .map(leader -> adopt(leader, false))
                     .orElseGet(() -> new Step.Wait(
                             "neither etcd nor an agent names an instance of this cluster as the last primary"));

@@ -91,8 +91,7 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
 
     @Override
     public Optional<Ending> answer(ClusterCommand command) {
-        if (command instanceof ClusterCommand.Failover consent
-                && consent.force()) {
+        if (command instanceof ClusterCommand.Failover consent && consent.force()) {
             return AdoptionProgress.force(context, consent) instanceof Decision.Accepted(var operation, var events)
                     ? Optional.of(new Ending(operation, events, UNREACHABLE_COMMITS))
                     : Optional.empty();

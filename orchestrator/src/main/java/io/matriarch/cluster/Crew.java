@@ -158,7 +158,7 @@ final class Crew {
         var profile = profile(state, members, instance);
         if (!supervisors.containsKey(id)) {
             enlist(profile);
-        return;
+            return;
         }
         var before = Optional.ofNullable(profiles.put(id, profile));
         if (before.filter(profile::equals).isEmpty()) {

@@ -77,7 +77,9 @@ final class CarelessPlans {
 
     private void changeDirection() {
         use(true);
-        command(layout == OperatorCommand.WITH_TWO_SITES ? OperatorCommand.SITE_SWITCHOVER : OperatorCommand.PROMOTE, 8);
+        command(
+                layout == OperatorCommand.WITH_TWO_SITES ? OperatorCommand.SITE_SWITCHOVER : OperatorCommand.PROMOTE,
+                8);
     }
 
     private void carelessEpisode() {

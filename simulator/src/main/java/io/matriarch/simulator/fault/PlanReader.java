@@ -96,7 +96,8 @@ final class PlanReader {
                     "goes with no other fault and no standby_cluster; the seed draws the faults of two sites"));
         }
         if (stored.plan().hasCarelessOperator()
-                && (standbyCluster || faults.stream().anyMatch(planned -> planned.upon().isPresent()))) {
+                && (standbyCluster
+                        || faults.stream().anyMatch(planned -> planned.upon().isPresent()))) {
             errors.add(new PlanError(
                     file, "faults", "a command of the profile operator", "goes with no upon and no standby_cluster"));
         }

@@ -8,7 +8,7 @@ final class DiscardMutants {
     private static final int MOST_SEEDS = 5;
     private static final String RULE = "agent.postgres.internal.DiscardRule#";
     private static final Mutation FOLLOWS_ANY_UPSTREAM = Mutation.replaceCall(
-            RULE + "after", "protocol.internal.discard.GivenUp#and", "simulator.mutant.DiscardHooks#everything");
+            RULE + "after", "protocol.internal.discard.GivenUp#and", "simulator.mutant.RepairHooks#everythingGivenUp");
     private static final Mutation FORGETS_OWN_WRITES = Mutation.alwaysReturn(RULE + "wroteItself", Constants.FALSE);
 
     private DiscardMutants() {}

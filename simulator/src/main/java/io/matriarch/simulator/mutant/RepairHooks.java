@@ -5,6 +5,7 @@ import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.internal.discard.GivenUp;
 
 /** What rewritten code calls to go wrong about standbys. */
 public final class RepairHooks {
@@ -42,5 +43,10 @@ public final class RepairHooks {
         if (pledge.accepted().value() == 1) {
             Inside.callStatic(turn, "io.matriarch.agent.Following", "copy", turn, leader);
         }
+    }
+
+    /** Takes every upstream for one that Matriarch does not run. */
+    public static GivenUp everythingGivenUp(GivenUp own, GivenUp upstream) {
+        return GivenUp.everything(own.and(upstream).system());
     }
 }

@@ -11,10 +11,12 @@ import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SiteRequest;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
@@ -190,6 +192,9 @@ final class AcknowledgedCommits {
                             commit.leftOut |= commit.site == site && !commit.isOn(site.node(adopted.leader())));
                 }
             }
+            case SiteRoleChanged changed
+            when changed.record().role() == SiteRole.WRITABLE ->
+                site.state().leader().ifPresent(leader -> giveUpLeftOut(site, site.node(leader.instance())));
             case BootstrapStarted started -> unfenced.remove(started.leader());
             case PromotionStarted started ->
                 site.all().stream()
@@ -218,9 +223,7 @@ final class AcknowledgedCommits {
                 .filter(commit -> former.contains(commit.writer)
                         || from.filter(commit::isOn).isPresent());
         var mayLose = site.bounds.rpoBytes() > 0 || isForced(started.evidence());
-        commits.stream()
-                .filter(commit -> commit.leftOut && commit.site == site && !commit.isOn(to))
-                .forEach(this::giveUp);
+        giveUpLeftOut(site, to);
         candidates.add(started.to());
         unfenced.remove(started.to());
         replaced.remove(started.to());
@@ -236,6 +239,12 @@ final class AcknowledgedCommits {
             started.from().filter(id -> !id.equals(started.to())).ifPresent(replaced::add);
             replaced.addAll(former);
         }
+    }
+
+    private void giveUpLeftOut(World site, Node successor) {
+        commits.stream()
+                .filter(commit -> commit.leftOut && commit.site == site && !commit.isOn(successor))
+                .forEach(this::giveUp);
     }
 
     private static boolean isForced(List<Evidence> evidence) {

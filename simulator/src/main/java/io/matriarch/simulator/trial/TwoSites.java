@@ -59,9 +59,8 @@ final class TwoSites {
         var declared = plan.hasCarelessOperator() ? World.withBackups(plan, plain) : plain;
         var isPair = !plan.hasCarelessOperator() || plan.commands().contains(OperatorCommand.WITH_TWO_SITES);
         var first = spec("pg-a", 1, plan.nodes(), declared);
-        var upstream = isPair
-                ? new UpstreamSpec(first.instances().getFirst().address(), declared.port())
-                : primaryPort(first);
+        var upstream =
+                isPair ? new UpstreamSpec(first.instances().getFirst().address(), declared.port()) : primaryPort(first);
         var specs = List.of(
                 first,
                 spec(

@@ -94,7 +94,11 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
         if (decided.isEmpty()) {
             return new WalStorage.Discard.Unknown("no orchestrator has said yet which WAL was given up");
         }
-        if (grounds.history().orElseThrow().timeline().compareTo(theirs.history().current()) < 0) {
+        if (grounds.history()
+                        .orElseThrow()
+                        .timeline()
+                        .compareTo(theirs.history().current())
+                < 0) {
             return new WalStorage.Discard.Unknown("no orchestrator has told of the leader's timeline yet");
         }
         return theirs.receives() ? new WalStorage.Discard.Unknown("the leader has not been promoted") : known(wal);
