@@ -278,9 +278,7 @@ final class LeaseKeeping {
     private static void acquired(Turn turn, Acquisition acquisition, long sent) {
         switch (acquisition) {
             case Acquisition.Taken(var lease, var standbys, var etcdWasEmpty) -> {
-                if (etcdWasEmpty) {
-                    PersistentState.foundEtcdEmpty(turn);
-                }
+                PersistentState.tookKey(turn, etcdWasEmpty);
                 Acknowledgements.readFromEtcd(turn, standbys);
                 turn.holding = turn.holding.taken(
                         lease, authorityOf(turn, sent, turn.config.lease().ttl()));
@@ -341,7 +339,7 @@ final class LeaseKeeping {
                     new LeaseCall.Acquire(
                             lead.epoch(), new Claim(first.standbys(), Optional.empty(), Optional.empty(), true)));
         } else {
-            PersistentState.foundEtcdEmpty(turn);
+            PersistentState.etcdForgotItsEpoch(turn);
             lose(turn, why);
         }
     }

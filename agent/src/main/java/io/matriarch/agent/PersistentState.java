@@ -42,9 +42,17 @@ final class PersistentState {
         }
     }
 
+    /** @param etcdWasEmpty whether it could not have refused a stale epoch */
+    static void tookKey(Turn turn, boolean etcdWasEmpty) {
+        var from = turn.pledge.stored().lastLeader().flatMap(LastLeader::unconfirmedFrom);
+        if (turn.server.data().isPresent() && (etcdWasEmpty || from.equals(Optional.of(UNKNOWN_END)))) {
+            etcdForgotItsEpoch(turn);
+        }
+    }
+
     /** A primary that runs has not been replaced, or it would have been stopped. */
-    static void foundEtcdEmpty(Turn turn) {
-        if (!turn.server.isUp() && turn.server.data().isPresent()) {
+    static void etcdForgotItsEpoch(Turn turn) {
+        if (!turn.server.isUp()) {
             var end = turn.server.endOfWal().orElse(UNKNOWN_END);
             remember(turn, last -> last.map(known -> known.writable() ? known.unconfirmed(end) : known));
         }
