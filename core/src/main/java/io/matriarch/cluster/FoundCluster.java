@@ -62,12 +62,12 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 .reduce((best, next) -> best.epoch().isBefore(next.epoch()) ? next : best);
     }
 
-    /** A member that returns from another history does not depose a leader on which the journal, etcd and its own agent agree. */
+    /** A member that returns from another history does not depose a primary on which the journal, etcd and its own agent agree. */
     private Stream<LastLeader> remembered() {
         var isServing = state.leader()
                 .filter(leader -> seen.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
                 .flatMap(leader -> report(leader.instance()))
-                .filter(report -> report.postgres().state() == ServerState.RUNNING)
+                .filter(report -> report.postgres().isWritable())
                 .flatMap(AgentReport::heldEpoch)
                 .isPresent();
         return isServing
