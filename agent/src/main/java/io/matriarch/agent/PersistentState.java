@@ -37,6 +37,12 @@ final class PersistentState {
                 history.givenUp().get(),
                 before.filter(known -> !turn.isToLead() || known.ownTimeline().equals(Optional.of(history.timeline())))
                         .flatMap(LastLeader::unconfirmedFrom));
+        if (history.followsUpstream()
+                && before.filter(known -> !known.givenUp().equals(last.givenUp()))
+                        .isPresent()) {
+            // It may have refused a rewind before it heard of a site rejoin.
+            keepsNothing(turn);
+        }
         if (!before.equals(Optional.of(last))) {
             remember(turn, _ -> Optional.of(last));
         }

@@ -123,7 +123,20 @@ public final class Rehearsal {
             accepted.events().forEach(this::happened);
         }
         seen = seen.keySeen(new LeaderKey.Absent(Epoch.NONE, 1), now);
-        instances.forEach(id -> seen = Sightings.add(state, seen, new NodeNews.Attached(id), now));
+        for (var id : instances) {
+            var empty = new AgentReport(
+                    0,
+                    id,
+                    Epoch.NONE,
+                    PostgresReport.of(ServerState.ABSENT),
+                    Optional.empty(),
+                    Duration.ZERO,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty());
+            seen = Sightings.add(state, seen, new NodeNews.Attached(id), now);
+            seen = Sightings.add(state, seen, new NodeNews.Reported(id, empty), now);
+        }
     }
 
     private static NodeAddress address(InstanceId id) {

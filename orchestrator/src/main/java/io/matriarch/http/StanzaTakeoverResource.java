@@ -17,6 +17,8 @@ record StanzaTakeoverResource(RestorePlanning planning) {
 
     private static final ClusterCommand BACKUP = new ClusterCommand.Backup(BackupType.FULL);
 
+    private static final Fault NOT_READY = new Fault(409, "not-ready", "Command refused");
+
     List<Route> routes() {
         return List.of(
                 Route.post("/v1/clusters/{name}/take-over", this::takeOver)
@@ -26,7 +28,8 @@ record StanzaTakeoverResource(RestorePlanning planning) {
                 Route.get("/v1/clusters/{name}/take-over/plan", this::show)
                         .as(Contract.of(
                                         "Show the age of the newest WAL in each repository, and the backups that would expire after a takeover.")
-                                .returning(StanzaTakeoverPlanBody.class, "The plan.")));
+                                .returning(StanzaTakeoverPlanBody.class, "The plan.")
+                                .failingWith(NOT_READY)));
     }
 
     private CompletionStage<HttpResponse> takeOver(Call call) {

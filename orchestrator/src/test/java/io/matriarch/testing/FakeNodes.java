@@ -4,11 +4,15 @@ import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +25,7 @@ public final class FakeNodes implements NodeConnector {
     private final Map<InstanceId, List<ToAgent>> told = new ConcurrentHashMap<>();
     private final List<InstanceId> configured = new CopyOnWriteArrayList<>();
     private final Set<InstanceId> broken = ConcurrentHashMap.newKeySet();
+    private volatile boolean areEmpty;
 
     @Override
     public Link open(NodeProfile profile, Consumer<LinkEvent> listener) {
@@ -30,6 +35,18 @@ public final class FakeNodes implements NodeConnector {
         }
         listeners.put(id, listener);
         listener.accept(new LinkEvent.Attached(new FromAgent.Welcome(ToAgent.PROTOCOL_VERSION, "test", id, 1)));
+        if (areEmpty) {
+            report(new AgentReport(
+                    0,
+                    id,
+                    Epoch.NONE,
+                    PostgresReport.of(PostgresReport.ServerState.ABSENT),
+                    Optional.empty(),
+                    Duration.ZERO,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty()));
+        }
         return new Link() {
             @Override
             public void send(ToAgent message) {
@@ -49,6 +66,11 @@ public final class FakeNodes implements NodeConnector {
     @Override
     public void fence(NodeProfile profile, Consumer<FenceOutcome> listener) {
         listener.accept(new FenceOutcome.Fenced());
+    }
+
+    /** From now on each agent reports a host without data when it attaches. */
+    public void haveNoData() {
+        areEmpty = true;
     }
 
     /** Whoever opens a link to it next falls over that. */

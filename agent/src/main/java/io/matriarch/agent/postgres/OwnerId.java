@@ -2,12 +2,12 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.runtime.RandomIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * The ID that tells a cluster from its copies, which have the same system identifier. Only a copy gets a random one; every other cluster
@@ -65,7 +65,7 @@ record OwnerId(Home home, ServerFiles files) {
 
     /** The data that this host is about to get are a copy of another cluster's. */
     void renew() throws IOException {
-        set(UUID.randomUUID().toString());
+        set(new RandomIds().next().value());
     }
 
     /** A member that is cloned again keeps its ID. */

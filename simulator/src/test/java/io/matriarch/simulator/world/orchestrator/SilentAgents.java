@@ -3,17 +3,21 @@ package io.matriarch.simulator.world.orchestrator;
 import io.matriarch.lease.LeaderWatch;
 import io.matriarch.node.NodeConnector;
 import io.matriarch.node.NodeProfile;
+import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.time.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Agents that answer the door, hear everything and say nothing more; and an etcd without a leader key. */
+/** Agents that report an empty host, hear everything and say nothing more; and an etcd without a leader key. */
 final class SilentAgents implements NodeConnector, LeaderWatch {
 
     /** What one agent was told. */
@@ -42,6 +46,17 @@ final class SilentAgents implements NodeConnector, LeaderWatch {
                 1_000_000,
                 () -> listener.accept(new LinkEvent.Attached(
                         new FromAgent.Welcome(ToAgent.PROTOCOL_VERSION, "test", profile.instance(), 1))));
+        var empty = new AgentReport(
+                0,
+                profile.instance(),
+                Epoch.NONE,
+                PostgresReport.of(PostgresReport.ServerState.ABSENT),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty(),
+                List.of(),
+                Optional.empty());
+        time.afterNanos(2_000_000, () -> listener.accept(new LinkEvent.Received(new FromAgent.Reported(empty))));
         return new Link() {
             @Override
             public void send(ToAgent message) {
