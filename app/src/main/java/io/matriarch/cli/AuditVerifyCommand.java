@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
             "  matriarch audit verify --head \"$HEAD\"",
             "",
             "Only --head shows that a file was not cut short or rewritten as a whole. Exits with 1 if the check fails.",
-            "JSON output is {records, head, verifiedRecords}; verifiedRecords counts those up to --head."
+            "JSON output is {records, head, verifiedRecords}; verifiedRecords counts those up to --head.",
+            "Events that the journal lacks are named in a warning, and in JSON as gaps: [{cluster, first, last}]."
         })
 final class AuditVerifyCommand extends JournalSubcommand {
 
@@ -45,6 +46,7 @@ final class AuditVerifyCommand extends JournalSubcommand {
     private final AuditSource source = new AuditSource();
 
     private OptionalLong headAt = OptionalLong.empty();
+    private final AuditGaps gaps = new AuditGaps();
 
     AuditVerifyCommand(Shell shell) {
         super(shell);
@@ -71,6 +73,14 @@ final class AuditVerifyCommand extends JournalSubcommand {
             lines.add("%s: the chain of %d records is intact".formatted(subject, chain.records()));
             lines.add("head " + chain.head());
         }
+        for (var gap : gaps.gaps()) {
+            json.withArray("gaps")
+                    .addObject()
+                    .put("cluster", gap.cluster())
+                    .put("first", gap.first())
+                    .put("last", gap.last());
+            lines.add("warning: %s: %s".formatted(subject, gap.sentence()));
+        }
         return new Result(lines, json);
     }
 
@@ -90,7 +100,8 @@ final class AuditVerifyCommand extends JournalSubcommand {
     private AuditChain read(String subject, Progress progress) {
         var wanted = head == null ? "" : head.toLowerCase(Locale.ROOT);
         headAt = wanted.equals(AuditChain.EMPTY_HEAD) ? OptionalLong.of(0) : OptionalLong.empty();
-        var check = new AuditCheck((chain, _) -> {
+        var check = new AuditCheck((chain, line) -> {
+            gaps.add(line);
             if (chain.head().equals(wanted)) {
                 headAt = OptionalLong.of(chain.records());
             }

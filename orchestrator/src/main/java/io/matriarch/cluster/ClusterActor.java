@@ -104,8 +104,8 @@ public final class ClusterActor
     /** It should not have; its ref, since a name does not say which one it was. */
     record SupervisorEnded(InstanceId instance, ActorRef<NodeSupervisor.Command> supervisor) implements Message {}
 
-    /** What the journal's last number is, where it can be known. */
-    private record JournalAnswered(OptionalLong last, long life) implements Message {}
+    /** What the journal's last number is, where it can be known, and what ours was before the question. */
+    private record JournalAnswered(OptionalLong last, long written, long life) implements Message {}
 
     /** Everything has been heard that waited while the event of that number was being written. */
     private record CaughtUp(long sequenceNumber) implements Message {}
@@ -237,7 +237,8 @@ public final class ClusterActor
             }
             case Heard heard when heard.life() == lives -> onNews(state, heard.news());
             case KeySeen sighting when sighting.life() == lives -> onKey(state, sighting.key());
-            case JournalAnswered answered when answered.life() == lives -> onJournalAnswered(answered.last());
+            case JournalAnswered answered
+            when answered.life() == lives -> onJournalAnswered(answered.last(), answered.written());
             case EtcdAnswered answered
             when answered.life() == lives -> {
                 answered.step().run();
@@ -318,7 +319,8 @@ public final class ClusterActor
         askJournalAfter(JOURNAL_PATIENCE);
         var self = context.getSelf();
         var life = lives;
-        surroundings.journal().ask(persistenceId().id(), last -> self.tell(new JournalAnswered(last, life)));
+        var written = lastSequenceNumber(context);
+        surroundings.journal().ask(persistenceId().id(), last -> self.tell(new JournalAnswered(last, written, life)));
         return Effect().noReply();
     }
 
@@ -327,9 +329,9 @@ public final class ClusterActor
      * thinks it has nothing to say would never learn of it, and wait for ever for what the other has ended. Not knowing is not being
      * behind. Nothing of our own is under way here, for a message waits until what is being persisted is.
      */
-    private ReplyEffect<ClusterEvent, ClusterState> onJournalAnswered(OptionalLong last) {
+    private ReplyEffect<ClusterEvent, ClusterState> onJournalAnswered(OptionalLong last, long written) {
         var ours = lastSequenceNumber(context);
-        if (last.isPresent() && last.getAsLong() > ours) {
+        if (last.isPresent() && (last.getAsLong() > ours || last.getAsLong() < written)) {
             throw new BehindTheJournalException(name, ours, last.getAsLong());
         }
         last.ifPresent(_ -> deciderKey.ifPresent(DeciderKey::journalChecked));

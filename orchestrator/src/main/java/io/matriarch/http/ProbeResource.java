@@ -34,7 +34,7 @@ final class ProbeResource {
                         .as(Contract.of("Readiness probe.")
                                 .returning(Reply.text(
                                         "text/plain",
-                                        "The journal is reachable and all cluster state is recovered from it."))
+                                        "The journal can be written and all cluster state is recovered from it."))
                                 .failingWith(Fault.NOT_READY)
                                 .withoutTimeout()),
                 Route.get(
@@ -51,7 +51,7 @@ final class ProbeResource {
         if (!ready.getAsBoolean()) {
             throw new Rejection(
                     Fault.NOT_READY,
-                    "cluster state is being recovered from the journal, or the journal is unreachable");
+                    "cluster state is being recovered from the journal, or the journal cannot be written");
         }
         return done(Answers.text(200, "ready\n"));
     }

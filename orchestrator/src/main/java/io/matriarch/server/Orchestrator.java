@@ -119,6 +119,7 @@ public final class Orchestrator implements AutoCloseable {
                 settings.journal().canBeShared() && !settings.seeds().isEmpty(),
                 SecureChance.system());
         var journal = keep(encryption.database());
+        var writes = keep(JournalWatch.begin(journal, Pause.real()));
         var blocking = keep(Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("blocking-", 0).factory()));
         var eventLog = new JdbcEventLog(journal.dataSource());
@@ -160,7 +161,7 @@ public final class Orchestrator implements AutoCloseable {
                                 new JournalEventFeed(system),
                                 secrets,
                                 settings.installation().etcd(),
-                                () -> ready.get() && clustering.isServing(),
+                                () -> ready.get() && clustering.isServing() && writes.isWritable(),
                                 InstantSource.system(),
                                 new KeyedFingerprints(
                                         new JdbcIdempotencyKeys(journal.dataSource()), secrets, SecureChance.system()),

@@ -71,6 +71,7 @@ class ClusterActorTest {
 
     @Test
     void recordsTheBootstrapBeforeAnyAgentHearsOfIt() {
+        nodes.haveNoData();
         var cluster = start();
         apply(cluster);
         Eventually.asserting(
@@ -82,6 +83,7 @@ class ClusterActorTest {
 
     @Test
     void tellsNobodyOfWhatCouldNotBePersisted() {
+        nodes.haveNoData();
         var cluster = start();
         apply(cluster);
         Eventually.asserting(
@@ -107,6 +109,7 @@ class ClusterActorTest {
 
     @Test
     void speaksToItsAgentsAgainAfterAnEventCouldNotBePersisted() {
+        nodes.haveNoData();
         var cluster = start();
         apply(cluster);
         Eventually.asserting(
@@ -124,6 +127,7 @@ class ClusterActorTest {
 
     @Test
     void recoversWhenTheJournalHasMoreThanItKnows() {
+        nodes.haveNoData();
         var cluster = start();
         apply(cluster);
         Eventually.asserting(
@@ -140,8 +144,29 @@ class ClusterActorTest {
     }
 
     @Test
+    void recoversWhenTheJournalHasLostItsLastEvent() {
+        var history = Scene.historyOfAWellCluster();
+        journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(history));
+        var cluster = start();
+        var answer = kit.<CommandAnswer>createTestProbe();
+        cluster.tell(new ClusterActor.Execute(new ClusterCommand.Pause(), answer.getRef()));
+        assertThat(answer.receiveMessage()).isInstanceOf(CommandAnswer.Accepted.class);
+
+        journal.clearAll();
+        journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(history));
+        last = OptionalLong.of(history.size());
+
+        var view = kit.<ClusterView>createTestProbe();
+        Eventually.asserting(java.time.Duration.ofSeconds(20), () -> {
+            cluster.tell(new ClusterActor.GetView(view.getRef()));
+            assertThat(view.receiveMessage().state().paused()).isFalse();
+        });
+    }
+
+    @Test
     void replacesASupervisorThatFallsOverABug() {
         nodes.breakNextLinkTo(instance(1));
+        nodes.haveNoData();
         apply(start());
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
@@ -217,7 +242,9 @@ class ClusterActorTest {
 
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
-                () -> assertThat(assignedTo(instance(1))).contains(promotion(scene, new Epoch(3), new Timeline(3))));
+                () -> assertThat(assignedTo(instance(1)))
+                        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("history")
+                        .contains(promotion(scene, new Epoch(3), new Timeline(3))));
         for (var seq = 1; seq <= 3; seq++) {
             assertThat(assignedTo(instance(seq)))
                     .noneMatch(assignment -> assignment.epoch().equals(new Epoch(2)));

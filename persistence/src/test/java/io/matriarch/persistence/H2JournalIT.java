@@ -1,15 +1,21 @@
 package io.matriarch.persistence;
 
+import static io.matriarch.persistence.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.persistence.secret.JdbcSecretStore;
+import io.matriarch.protocol.agent.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +66,59 @@ class H2JournalIT extends JournalContract {
             assertThat(flags)
                     .isNotEmpty()
                     .allSatisfy(flag -> assertThat(flag & O_DSYNC).isNotZero());
+        }
+    }
+
+    @Test
+    void aFileOfAnotherVersionIsCopiedOnceBeforeItIsWritten() throws Exception {
+        for (var upgrade = 0; upgrade < 2; upgrade++) {
+            try (var database = JournalDatabase.open(config());
+                    var connection = database.dataSource().getConnection()) {
+                connection.createStatement().execute("COMMENT ON TABLE \"event_journal\" IS NULL");
+                new JdbcSecretStore(database.dataSource(), new SecureRandom())
+                        .put(CLUSTER, "upgrade", new Secret("n" + upgrade));
+            }
+            JournalDatabase.open(config()).close();
+        }
+
+        try (var files = Files.list(directory.resolve("data"))) {
+            var copies = files.filter(file -> file.toString().contains(".before-"))
+                    .sorted()
+                    .toList();
+            assertThat(copies).hasSize(2);
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copies.getFirst())))
+                    .isEqualTo("rw-------");
+            Files.move(copies.getFirst(), directory.resolve("data/journal.mv.db"), StandardCopyOption.REPLACE_EXISTING);
+        }
+        try (var database = JournalDatabase.open(config())) {
+            assertThat(new JdbcSecretStore(database.dataSource(), new SecureRandom()).get(CLUSTER, "upgrade"))
+                    .contains(new Secret("n0"));
+        }
+    }
+
+    @Test
+    void aFileWhoseDiskWasFullIsWrittenAgain() throws Throwable {
+        var disk = Files.createDirectory(directory.resolve("disk"));
+        assertThat(new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        try (var database = JournalDatabase.open(JournalConfig.inFile(disk.resolve("journal")))) {
+            var store = new JdbcSecretStore(database.dataSource(), new SecureRandom());
+            store.put(CLUSTER, "before", new Secret("kept"));
+            assertThat(database.checkWritable()).isTrue();
+            assertThatIOException().isThrownBy(() -> Files.write(disk.resolve("filler"), new byte[32 << 20]));
+            assertThatExceptionOfType(JournalException.class)
+                    .isThrownBy(() -> store.put(CLUSTER, "large", new Secret("x".repeat(500_000))));
+            assertThat(database.checkWritable()).isFalse();
+
+            Files.delete(disk.resolve("filler"));
+
+            Eventually.eventually(() -> assertThat(database.checkWritable()).isTrue());
+            store.put(CLUSTER, "after", new Secret("written"));
+            assertThat(store.get(CLUSTER, "before")).contains(new Secret("kept"));
+        } finally {
+            new ProcessBuilder("umount", "-l", disk.toString()).start().waitFor();
         }
     }
 

@@ -25,6 +25,7 @@ import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.testing.TestPostgres;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -155,12 +156,17 @@ class JournalCopyIT {
         var source = empty("h2");
         JournalCopy.restore(backup, source, Progress.NONE);
         try (var database = JournalDatabase.open(source)) {
-            execute(database, "DELETE FROM \"event_journal\" WHERE \"sequence_number\" = 3");
+            execute(
+                    database,
+                    "UPDATE \"event_journal\" SET \"event_ser_manifest\" = 'unknown.v1' WHERE \"sequence_number\" = 3");
         }
         var target = empty(kind);
 
+        assertThatThrownBy(() -> JournalCopy.backup(source, OutputStream.nullOutputStream(), Progress.NONE))
+                .hasMessageContainingAll("could not be restored", "unknown.v1");
+
         assertThatThrownBy(() -> JournalCopy.migrate(source, target, Progress.NONE))
-                .hasMessageContainingAll("event 3 of pg-test is missing", "nothing was changed");
+                .hasMessageContainingAll("unknown.v1", "nothing was changed");
 
         assertThat(JournalCopy.restore(backup, target, Progress.NONE).events()).containsKey(CLUSTER);
     }

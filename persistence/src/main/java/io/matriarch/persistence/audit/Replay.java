@@ -8,7 +8,7 @@ import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.Iterator;
 
-/** States from events alone: the fold that the actor uses too, and nothing else. */
+/** States from events alone: the fold that the actor uses too. Like the actor, it passes over a gap that an earlier version has written. */
 public final class Replay {
 
     private Replay() {}
@@ -17,7 +17,7 @@ public final class Replay {
      * The state after the event with number {@code sequence}, or after the last.
      *
      * @param entries in order and from the first on
-     * @throws IllegalArgumentException when an event is missing in between
+     * @throws IllegalArgumentException when the entries are out of order
      */
     public static StateAt upTo(ClusterName cluster, Iterator<Entry> entries, long sequence) {
         return upTo(nothing(cluster), entries, sequence);
@@ -26,7 +26,11 @@ public final class Replay {
     static StateAt upTo(StateAt start, Iterator<Entry> entries, long sequence) {
         var state = start;
         while (state.sequence() < sequence && entries.hasNext()) {
-            state = after(state, entries.next());
+            var entry = entries.next();
+            if (entry.sequence() > sequence) {
+                break;
+            }
+            state = after(state, entry);
         }
         return state;
     }
@@ -36,7 +40,7 @@ public final class Replay {
      * bear an earlier time than the one before it: then both belong to the state.
      *
      * @param entries in order and from the first on
-     * @throws IllegalArgumentException when an event is missing in between
+     * @throws IllegalArgumentException when the entries are out of order
      */
     public static StateAt asOf(ClusterName cluster, Iterator<Entry> entries, Instant time) {
         return asOf(nothing(cluster), entries, time);
@@ -61,9 +65,9 @@ public final class Replay {
 
     private static StateAt after(StateAt before, Entry entry) {
         Require.that(
-                entry.sequence() == before.sequence() + 1,
-                "event %s of %s is missing from the journal",
-                before.sequence() + 1,
+                entry.sequence() > before.sequence(),
+                "event %s of %s is out of order",
+                entry.sequence(),
                 before.state().name());
         return new StateAt(before.state().evolve(entry.event()), entry.sequence());
     }

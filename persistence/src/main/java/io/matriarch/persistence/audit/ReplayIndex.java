@@ -46,7 +46,9 @@ public final class ReplayIndex {
 
     private EventLog.StateAt fromMemory(ClusterName cluster, long sequence) {
         var known = indexed(cluster, sequence);
-        var start = before(cluster, known, (int) Math.min(known.size(), sequence / stride));
+        var start = before(cluster, known, (int) known.stream()
+                .takeWhile(stretch -> stretch.after().sequence() <= sequence)
+                .count());
         return Replay.upTo(start, next(cluster, start).iterator(), sequence);
     }
 

@@ -99,9 +99,10 @@ final class Tables implements Rows {
         }
     }
 
-    /** Until the transaction ends no other session writes. An H2 file is open in this process only. */
+    /** Until the transaction ends no other session writes, and this one writes events in any order. An H2 file is open in this process only. */
     void lock() throws SQLException {
         if (!isH2) {
+            execute("SET LOCAL matriarch.restoring = on");
             execute(names().stream()
                     .map(Tables::quoted)
                     .collect(Collectors.joining(", ", "LOCK TABLE ", " IN EXCLUSIVE MODE")));

@@ -28,22 +28,31 @@ public final class JournalDatabase implements AutoCloseable {
 
     private final HikariDataSource pool;
     private final PooledSlickDatabase slick;
+    private final WriteCheck writes;
 
-    private JournalDatabase(HikariDataSource pool, DatabaseKind kind) {
+    private JournalDatabase(HikariDataSource pool, JournalConfig config) {
         this.pool = pool;
-        slick = new PooledSlickDatabase(pool, kind);
+        slick = new PooledSlickDatabase(pool, config.kind());
+        writes = new WriteCheck(pool, config);
     }
 
     /**
-     * Opens the database and brings its schema up to date. Blocks.
+     * Opens the database and brings its schema up to date. An H2 file of another version is copied first. Blocks.
      *
      * @throws JournalException when it cannot be reached, another process has the file, or a newer version has been here
      */
     public static JournalDatabase open(JournalConfig config) {
         var pool = ConnectionPool.open(config);
         try {
-            Schema.migrate(pool, config.kind());
-            return new JournalDatabase(pool, config.kind());
+            var backup = UpgradeBackup.of(config);
+            if (backup.isDue(pool)) {
+                Schema.refuseNewer(pool, config.kind());
+                pool.close();
+                backup.take();
+                pool = ConnectionPool.open(config);
+            }
+            Schema.migrate(pool, config.kind(), backup::record);
+            return new JournalDatabase(pool, config);
         } catch (JournalException unusable) {
             pool.close();
             throw unusable;
@@ -64,6 +73,11 @@ public final class JournalDatabase implements AutoCloseable {
         } catch (IOException | MVStoreException | DbException failed) {
             throw new JournalException("cannot compact %s: %s".formatted(file, failed.getMessage()), failed);
         }
+    }
+
+    /** Whether an event could be written now. After a failed write to an H2 file, only this opens it again. Blocks. */
+    public boolean checkWritable() {
+        return writes.run();
     }
 
     /** The pool, for the audit and the secrets. */

@@ -2,6 +2,7 @@ package io.matriarch.persistence.journal;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
@@ -28,15 +29,15 @@ final class Schema {
      *
      * @throws JournalException when a newer version of the product has been here, or a step fails
      */
-    static void migrate(DataSource database, DatabaseKind kind) {
+    static void migrate(DataSource database, DatabaseKind kind, Consumer<DataSource> lastStep) {
         switch (kind) {
-            case H2 -> migrateAlone(database, kind);
+            case H2 -> migrateAlone(database, kind, lastStep);
             case POSTGRESQL -> {
                 // Flyway's own lock guards its table, and not the making of it.
                 try (var connection = database.getConnection()) {
                     callWithLock(connection, "SELECT pg_advisory_lock(?)");
                     try {
-                        migrateAlone(database, kind);
+                        migrateAlone(database, kind, lastStep);
                     } finally {
                         callWithLock(connection, "SELECT pg_advisory_unlock(?)");
                     }
@@ -47,8 +48,8 @@ final class Schema {
         }
     }
 
-    private static void migrateAlone(DataSource database, DatabaseKind kind) {
-        var flyway = Flyway.configure()
+    private static Flyway flyway(DataSource database, DatabaseKind kind) {
+        return Flyway.configure()
                 .dataSource(database)
                 .locations(kind.schemaLocation())
                 .table(HISTORY)
@@ -56,11 +57,25 @@ final class Schema {
                 .baselineVersion("0")
                 .cleanDisabled(true)
                 .load();
+    }
+
+    private static void migrateAlone(DataSource database, DatabaseKind kind, Consumer<DataSource> lastStep) {
+        var flyway = flyway(database, kind);
         try {
             refuseNewer(flyway.info().all());
             flyway.migrate();
         } catch (FlywayException failed) {
             throw new JournalException("cannot migrate the journal: " + failed.getMessage(), failed);
+        }
+        lastStep.accept(database);
+    }
+
+    /** @throws JournalException when a newer version of the product has been here */
+    static void refuseNewer(DataSource database, DatabaseKind kind) {
+        try {
+            refuseNewer(flyway(database, kind).info().all());
+        } catch (FlywayException failed) {
+            throw new JournalException("cannot read the journal's schema: " + failed.getMessage(), failed);
         }
     }
 

@@ -44,10 +44,12 @@ class ReplayTest {
     }
 
     @Test
-    void refusesAGap() {
+    void passesOverAGap() {
         var entries = List.of(pausedThenResumedByASlowClock.get(0), pausedThenResumedByASlowClock.get(2));
+        assertThat(Replay.upTo(CLUSTER, entries.iterator(), 3).sequence()).isEqualTo(3);
+        assertThat(Replay.upTo(CLUSTER, entries.iterator(), 2).sequence()).isEqualTo(1);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Replay.upTo(CLUSTER, entries.iterator(), 3))
-                .withMessage("event 2 of pg-test is missing from the journal");
+                .isThrownBy(() -> Replay.upTo(CLUSTER, entries.reversed().iterator(), 4))
+                .withMessage("event 1 of pg-test is out of order");
     }
 }
