@@ -22,6 +22,9 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
     static final String CONFIG_FILE = "/etc/default/matriarch-etcd";
     static final String DATA_DIRECTORY = "/var/lib/matriarch-etcd";
 
+    /** The SHA-256 of the unit of 0.2.0 and 0.3.0, which starts a member that has lost its data. A unit that was edited is left alone. */
+    static final String RELEASED_UNIT = "465fd533b88cc6dbbc60b30f47460539abea98377e0267d026b855e7d60a9754";
+
     static boolean hasAnyEtcd(HostFacts facts) {
         return isConfigured(facts) || facts.has("etcd", "data") || facts.has("etcd", "other");
     }
@@ -104,8 +107,10 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
             plan = plan.and(
                     Plan.of(new Step.InstallPackages(List.of("etcd-server", "etcd-client"), List.of("etcd.service"))));
         }
-        if (!facts.has("checksum", UNIT_FILE)) {
-            plan = plan.and(Plan.of(new Step.WriteFile(new RootFile(UNIT_FILE, "644", Resources.ETCD_UNIT), true)));
+        var unit = facts.answer("checksum", UNIT_FILE);
+        if (unit.orElse(RELEASED_UNIT).equals(RELEASED_UNIT)) {
+            plan = plan.and(
+                    Plan.of(new Step.WriteFile(new RootFile(UNIT_FILE, "644", Resources.ETCD_UNIT), unit.isEmpty())));
         }
         return plan;
     }
@@ -116,7 +121,7 @@ record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, Set<Stri
 
     private static String configuration(HostSpec member, String cluster, String state, boolean encrypted) {
         return """
-                # Written once by matriarch prepare, which does not change it afterwards.
+                # Written by matriarch prepare, which does not change it afterwards unless the member has to be rebuilt.
                 ETCD_NAME=%s
                 ETCD_DATA_DIR=%s
                 ETCD_LISTEN_CLIENT_URLS=%s

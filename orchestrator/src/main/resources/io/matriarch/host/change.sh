@@ -83,6 +83,16 @@ write_file() { # PATH MODE TEXT
     sync "$new"
     mv -f "$new" "$1"
     case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
+    case $1 in */matriarch-etcd.service) note_etcd_has_run ;; esac
+}
+
+# The unit notes this itself, but only at the member's next start.
+note_etcd_has_run() {
+    settings=/etc/default/matriarch-etcd
+    if [ -d /var/lib/matriarch-etcd/member ] && [ -e $settings ] && ! grep -q '^MATRIARCH_MEMBER_HAS_RUN=' $settings; then
+        printf '\nMATRIARCH_MEMBER_HAS_RUN=yes\n' >>$settings
+        sync $settings
+    fi
 }
 
 enable_unit() {

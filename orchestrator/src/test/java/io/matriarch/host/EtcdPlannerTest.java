@@ -89,6 +89,20 @@ final class EtcdPlannerTest {
     }
 
     @Test
+    void replacesTheUnitOfAnEarlierReleaseWithoutARestart() {
+        var running = List.of(
+                CONFIGURED,
+                "etcd|data|yes",
+                "etcd|package|yes",
+                "checksum|/etc/systemd/system/matriarch-etcd.service|" + EtcdPlanner.RELEASED_UNIT,
+                "unit-enabled|matriarch-etcd.service|enabled",
+                "unit-active|matriarch-etcd.service|active");
+
+        assertThat(steps(plan(Set.of("10.0.0.1"), running, List.of())))
+                .containsExactly("write /etc/systemd/system/matriarch-etcd.service");
+    }
+
+    @Test
     void leavesAnotherEtcdAlone() {
         var other = List.of("etcd|other|/var/lib/etcd/default/member");
         var silent = plan(Set.of(), other, List.of());
