@@ -1,6 +1,7 @@
 package io.matriarch.inventory;
 
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -135,8 +136,20 @@ final class SitePairs {
         var notices = new ArrayList<>(inventory.notices());
         inventory.clusters().forEach((name, declared) -> {
             var state = current.getOrDefault(name, ClusterState.unknown(name));
-            var settings = SitePair.inForce(state, declared.spec().settings());
+            var settings =
+                    SitePair.inForce(state, withUnmentionedPeer(declared.spec().settings(), state, inventory, current));
             clusters.put(name, declared.with(settings));
+            SitePair.of(state.settings())
+                    .filter(_ -> ApplyPlan.isThere(state)
+                            && !SitePair.isIn(declared.spec().settings()))
+                    .ifPresent(pair -> notices.add(new InventoryNotice(
+                            InventoryNotice.Kind.ADJUSTED,
+                            name + ".pg_site_peer",
+                            0,
+                            (SitePair.isIn(settings)
+                                            ? "%s stays paired with %s; pg_site_peer: none ends the pair"
+                                            : "%s leaves its pair with %s; from now on neither site is fenced when the other is promoted")
+                                    .formatted(name, pair.peer()))));
             if (settings.inside().upstream().isPresent()
                     != declared.spec().settings().inside().upstream().isPresent()) {
                 notices.add(new InventoryNotice(
@@ -166,6 +179,36 @@ final class SitePairs {
                                     .formatted(name, pair.peer()))));
         });
         return new Inventory(inventory.file(), clusters, inventory.etcdEndpoints(), notices);
+    }
+
+    /** An inventory that lacks the other site may be older than the pair, so it does not end it. */
+    private static ClusterSettings withUnmentionedPeer(
+            ClusterSettings declared, ClusterState state, Inventory inventory, Map<ClusterName, ClusterState> current) {
+        var pair = SitePair.of(state.settings());
+        if (pair.isEmpty() || !ApplyPlan.isThere(state) || SitePair.isIn(declared) || leaves(state, declared)) {
+            return declared;
+        }
+        var peer = Optional.ofNullable(current.get(pair.get().peer()));
+        var peerDeclared = inventory
+                .cluster(pair.get().peer())
+                .map(DeclaredCluster::spec)
+                .filter(spec -> !spec.name().equals(state.name()));
+        if (peer.filter(other -> other.lifecycle() == Lifecycle.REMOVED).isPresent()
+                || peer.flatMap(other -> peerDeclared.filter(spec -> leaves(other, spec.settings())))
+                        .isPresent()) {
+            return declared;
+        }
+        return peerDeclared
+                .map(spec -> towards(declared, spec))
+                .orElseGet(() -> SitePair.keeping(declared, state.settings()));
+    }
+
+    /** By {@code pg_site_peer: none}, or as a standby cluster that is promoted to an independent one before any switch. */
+    private static boolean leaves(ClusterState state, ClusterSettings declared) {
+        return declared.declared(NamedSetting.SITE_PEER).equals(Optional.of(SitePair.NONE))
+                || (state.isStandby()
+                        && SiteRecord.of(state.settings()).generation() == 0
+                        && declared.inside().upstream().isEmpty());
     }
 
     /** What would leave two writable sites, or a standby site without its primary. */

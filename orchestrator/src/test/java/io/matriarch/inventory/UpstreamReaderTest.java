@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class UpstreamReaderTest {
@@ -241,6 +242,23 @@ class UpstreamReaderTest {
                 .anyMatch(line -> line.contains("not by removing pg_upstream"));
         assertThat(contradictions(withACopyOf("10.1.0.2"), Map.of(COPY, switched("copy", SiteRole.WRITABLE))))
                 .anyMatch(line -> line.contains("a new cluster at this site needs pg_upstream"));
+    }
+
+    @Test
+    void aPairEndsOnlyWhenTheInventorySaysSo() {
+        var orders = registered("orders");
+        var current = Map.of(orders.name(), orders, COPY, registered("copy"));
+        Predicate<String> staysPaired = text -> SitePair.isIn(
+                cluster(accepted(text).withDefaults(current), "orders").spec().settings());
+
+        assertThat(staysPaired)
+                .accepts(ordersWith(), withACopyOf("10.1.0.2, pg_delay: 1h"))
+                .rejects(
+                        ordersWith("pg_site_peer: none"),
+                        withACopyOf("10.1.0.2", "pg_site_peer: none"),
+                        withACopyOf(""));
+        assertThat(accepted(withACopyOf("")).withDefaults(current).notices())
+                .anyMatch(notice -> notice.sentence().startsWith("orders leaves its pair with copy"));
     }
 
     @Test

@@ -89,12 +89,15 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
                 || (state.siteSwitch().isEmpty() && (record.generation() == 0 || leaves))) {
             return declared;
         }
-        var named = named(declared);
-        if (!isIn(declared)) {
-            IDENTITY.forEach(key -> state.settings().declared(key).ifPresent(value -> named.put(key.key(), value)));
-        }
-        var paired = declared.withNamed(named);
+        var paired = isIn(declared) ? declared : keeping(declared, state.settings());
         return record.generation() == 0 ? withUpstream(paired, state.upstream()) : recording(paired, record);
+    }
+
+    /** {@code declared} with the other site that {@code present} names. */
+    public static ClusterSettings keeping(ClusterSettings declared, ClusterSettings present) {
+        var named = named(declared);
+        IDENTITY.forEach(key -> present.declared(key).ifPresent(value -> named.put(key.key(), value)));
+        return declared.withNamed(named);
     }
 
     /** {@code settings} with that record, and with the upstream that follows from it. Agents find the host that is primary there. */
