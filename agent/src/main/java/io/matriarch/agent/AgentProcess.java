@@ -120,6 +120,7 @@ final class AgentProcess {
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
                 var logins = new LoginWatch(home(), ticker, around.troubles(), inputs::add);
+                var primaryPort = new PrimaryPortWatch(around.troubles(), Pause.real());
                 var site = new SiteProbe(
                         home(),
                         config,
@@ -160,6 +161,7 @@ final class AgentProcess {
                         around.consider(state, ticker.nanos());
                         upgrades.consider(state);
                         logins.consider(state);
+                        primaryPort.consider(state);
                         site.consider(state.config(), new SiteClients(state).awaitsPrimary());
                         integrity.ifPresent(link -> link.consider(state));
                     },

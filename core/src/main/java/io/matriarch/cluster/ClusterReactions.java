@@ -245,6 +245,9 @@ public final class ClusterReactions {
             events.addAll(DamagedPrimary.events(state, leader, seen, now, ids));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+            events.addAll(ClosedPrimarySwitchover.events(state, leader, seen, now, ids));
+        }
+        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
             RotationProgress.event(state, leader, seen, now).ifPresent(events::add);
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {

@@ -397,7 +397,17 @@ public final class Scene {
         return said(seq, lastReport(seq).postgres(), ailment, appeal);
     }
 
+    public Scene withTrouble(int seq, String trouble) {
+        var last = lastReport(seq);
+        return said(seq, last.postgres(), last.ailment(), last.appeal(), List.of(trouble));
+    }
+
     private Scene said(int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal) {
+        return said(seq, server, ailment, appeal, lastReport(seq).troubles());
+    }
+
+    private Scene said(
+            int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal, List<String> troubles) {
         var last = lastReport(seq);
         var report = new AgentReport(
                 last.sequence(),
@@ -411,7 +421,7 @@ public final class Scene {
                 last.obstacle(),
                 last.pledged(),
                 ailment,
-                last.troubles(),
+                troubles,
                 appeal,
                 last.archive());
         reports.put(instance(seq), report);

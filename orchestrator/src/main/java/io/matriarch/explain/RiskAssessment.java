@@ -7,12 +7,14 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +74,7 @@ public final class RiskAssessment {
         var ruling = forecast.afterHostLoss();
         var primary = state.leader().orElseThrow().instance();
         CommitRisk.of(state, live).ifPresent(findings::add);
+        findClosedPort(primary);
         findObstacles(ruling, primary);
         live.conditions().orElse(List.of()).forEach(text -> findings.add(Risk.Finding.warning("condition", text)));
         var successor = ruling.target().filter(_ -> !state.isOutdated());
@@ -101,6 +104,22 @@ public final class RiskAssessment {
                         .candidates(),
                 integrity.proof(),
                 live.site().map(SiteSummary::of));
+    }
+
+    private void findClosedPort(InstanceId primary) {
+        var witnesses = live.conditions().orElse(List.of()).stream()
+                .flatMap(text -> ClosedPrimary.in(text, primary).stream())
+                .count();
+        var standbys = state.instances().keySet().stream()
+                .filter(id ->
+                        live.replication().stream().anyMatch(link -> StandbyName.isOf(id, link.applicationName())))
+                .count();
+        if (witnesses > 0 && witnesses >= standbys) {
+            findings.add(Risk.Finding.critical(
+                    "primary-closed",
+                    "no standby can open a new connection to %s, so probably no client can; check its firewall, or run `matriarch switchover %s`"
+                            .formatted(primary, state.name())));
+        }
     }
 
     private void findObstacles(Ruling ruling, InstanceId primary) {

@@ -90,7 +90,7 @@ final class RiskMetrics {
         return switch (finding.code()) {
             case "no-standby", "not-observed", "zone-loss-blocks-failover", "zone-loss-blocks-writes" -> "";
             case "no-standby-in-other-zone" -> "zones";
-            case "commits-wait" -> "commits";
+            case "commits-wait", "primary-closed" -> "commits";
             case "slots-not-ready" -> "slots";
             case "condition" -> "condition";
             case "backup-old", "no-backup", "not-archived", "archive-failing", "archive-behind", "backup-damaged" ->

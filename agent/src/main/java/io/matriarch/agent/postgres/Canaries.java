@@ -4,10 +4,12 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.runtime.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.postgresql.util.PSQLWarning;
 
 /** Commits canaries, as a client would: each on a connection that is made anew every now and then, for that is what may fail. */
 final class Canaries implements AutoCloseable {
@@ -39,15 +41,24 @@ final class Canaries implements AutoCloseable {
     /** What has to be acknowledged is said for this session: a setting of the database or of the role may say less. */
     private static Outcome commit(Connection connection, String waits, Optional<String> names) throws SQLException {
         try (var statement = connection.createStatement()) {
-            statement.execute("SET synchronous_commit = " + waits);
+            statement.execute("SET synchronous_commit = " + waits + "; SET client_min_messages = warning");
             if (names.isPresent() && !countedBy(statement).equals(names.get())) {
                 return new Outcome.Failed("synchronous_standby_names differs from the expected value");
             }
             statement.execute("SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch', '')");
-            // A wait for standbys that was cancelled is a success with a warning.
-            var warning = statement.getWarnings();
-            return warning == null ? new Outcome.Done() : new Outcome.Failed(String.valueOf(warning.getMessage()));
+            for (var warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                if (isCanceledWait(warning)) {
+                    return new Outcome.Failed(String.valueOf(warning.getMessage()));
+                }
+            }
+            return new Outcome.Done();
         }
+    }
+
+    /** PostgreSQL reports a canceled wait for standbys as a success with a warning, which has no SQLSTATE of its own and may be translated. */
+    private static boolean isCanceledWait(SQLWarning warning) {
+        var sent = warning instanceof PSQLWarning own ? own.getServerErrorMessage() : null;
+        return sent != null && "syncrep.c".equals(sent.getFile());
     }
 
     private static String countedBy(Statement statement) throws SQLException {

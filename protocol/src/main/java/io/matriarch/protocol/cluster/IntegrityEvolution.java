@@ -11,6 +11,7 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.Restoration;
@@ -88,7 +89,9 @@ final class IntegrityEvolution {
         return change(
                 state,
                 List.of(e.from()),
-                known -> known.pageDamage().isPresent() ? known.withSwitchoverAt(e.at()) : known);
+                known -> known.pageDamage().isPresent() || e.reason().orElse("").contains(ClosedPrimary.REASON)
+                        ? known.withSwitchoverAt(e.at())
+                        : known);
     }
 
     static ClusterState on(ClusterState state, InstanceJoined e) {

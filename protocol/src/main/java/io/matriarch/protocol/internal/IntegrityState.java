@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param lastDrill the last that was not aborted
  * @param gaps the last ones that this instance has found
  * @param outdatedSystem of its data, if a restore has replaced that system and the instance has not rejoined since
- * @param switchoverAt when it last began to hand over with damaged pages
+ * @param switchoverAt when it last began to hand over with damaged pages or a closed port
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record IntegrityState(

@@ -20,6 +20,7 @@ public final class LoginProbe {
     private static final Logger LOG = LoggerFactory.getLogger(LoginProbe.class);
     private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(10);
     private static final String LOGINS = "the login probe";
+    private static final String PROGRAMS = "a program that the configuration names";
     private static final String USERS = "the login of pooled users";
 
     /**
@@ -31,6 +32,7 @@ public final class LoginProbe {
      */
     public record Server(AgentConfig config, long sinceNanos, boolean answers, boolean hasDeclaredRoles) {}
 
+    private final Home home;
     private final DirectLogin direct;
     private final PooledUsers users;
     private final Ticker ticker;
@@ -44,6 +46,7 @@ public final class LoginProbe {
     private Optional<Long> givenUp = Optional.empty();
 
     public LoginProbe(Home home, Ticker ticker, BiConsumer<String, Optional<String>> conditions) {
+        this.home = home;
         this.direct = new DirectLogin(home);
         this.users = new PooledUsers(home, ticker);
         this.ticker = ticker;
@@ -93,6 +96,7 @@ public final class LoginProbe {
             if (probed.hasDeclaredRoles()) {
                 users.read(connection, config);
             }
+            conditions.accept(PROGRAMS, ConfiguredPrograms.missing(connection, home.data()));
         });
         if (server.filter(now -> now.sinceNanos() == probed.sinceNanos()).isEmpty()) {
             return Optional.empty();

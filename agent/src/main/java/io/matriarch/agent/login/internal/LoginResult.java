@@ -56,13 +56,15 @@ public sealed interface LoginResult {
     }
 
     /**
-     * Whether the error is about the server's files, shared memory or state. Those about resources (class 53), roles and databases are not.
+     * Whether the error is about the server's files, shared memory or state. Those about resources (class 53), roles and databases are not, nor
+     * is XX000, which every error without a code of its own has.
      * A file that may not be opened has the SQLSTATE of a missing privilege.
      */
     default boolean isServerFault() {
         return this instanceof Refused(var state, var message)
                 && (state.startsWith("58")
-                        || state.startsWith("XX")
+                        || state.equals("XX001")
+                        || state.equals("XX002")
                         || (state.equals("42501") && message.contains("could not open"))
                         || state.equals("57P03"));
     }

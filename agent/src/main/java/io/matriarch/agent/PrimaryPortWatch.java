@@ -1,0 +1,96 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.login.internal.LoginProbe;
+import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.protocol.agent.Member;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.runtime.Pause;
+import io.matriarch.runtime.TcpProbe;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** On a streaming standby, checks that the primary's port takes new connections. A firewall can close it and leave replication running. */
+final class PrimaryPortWatch implements AutoCloseable {
+
+    private static final String SUBJECT = "the primary's port";
+    private static final int FAILURES_TO_REPORT = 3;
+    private static final Duration HANDSHAKE = Duration.ofMillis(1500);
+
+    private record Target(InstanceId primary, NodeAddress address, int port, AgentConfig config) {}
+
+    private final Troubles troubles;
+    private final Thread thread;
+    private volatile Optional<Target> target = Optional.empty();
+
+    PrimaryPortWatch(Troubles troubles, Pause pause) {
+        this.troubles = troubles;
+        thread = Thread.ofVirtual().name("primary port").start(() -> run(pause));
+    }
+
+    /** Called after each step of the agent. */
+    void consider(AgentState state) {
+        target = state.pledge().assignment().orElse(null) instanceof Assignment.Follow follow
+                        && follow.leaderReady()
+                        && follow.relay().isEmpty()
+                        && ServerNews.streams(state.server().seen())
+                ? Optional.of(new Target(follow.leader(), follow.leaderAddress(), follow.leaderPort(), state.config()))
+                : Optional.empty();
+    }
+
+    private void run(Pause pause) {
+        try {
+            var failures = 0;
+            while (true) {
+                var before = target;
+                pause.pause(before.map(now ->
+                                LoginProbe.interval(now.config().settings()).dividedBy(2))
+                        .orElse(Duration.ofSeconds(1)));
+                var closed = before.filter(this::isCurrent)
+                        .filter(PrimaryPortWatch::isClosed)
+                        .filter(this::isCurrent);
+                failures = closed.isPresent() ? Math.min(failures + 1, FAILURES_TO_REPORT) : 0;
+                troubles.tell(
+                        SUBJECT,
+                        failures < FAILURES_TO_REPORT ? Optional.empty() : closed.map(PrimaryPortWatch::sentence));
+            }
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isCurrent(Target probed) {
+        return target.map(Target::primary).equals(Optional.of(probed.primary()));
+    }
+
+    private static boolean isClosed(Target target) {
+        return handshake(target.address(), target.port())
+                .filter(result -> result != HostProbe.Result.ACCEPTED)
+                .isPresent();
+    }
+
+    private static String sentence(Target target) {
+        var reached = target.config().members().stream()
+                .filter(member -> !member.instance().equals(target.primary())
+                        && !member.instance().equals(target.config().instance()))
+                .filter(member ->
+                        handshake(member.address(), target.port()).equals(Optional.of(HostProbe.Result.ACCEPTED)))
+                .map(Member::instance)
+                .toList();
+        return new ClosedPrimary(target.primary(), reached).sentence();
+    }
+
+    private static Optional<HostProbe.Result> handshake(NodeAddress address, int port) {
+        return TcpProbe.of(address, List.of(port, port, port), HANDSHAKE);
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,84 @@
+package io.matriarch.cluster;
+
+import io.matriarch.failover.Observations;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.internal.ClosedPrimary;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A primary to which no standby can open a connection serves no new client either. It hands over to a standby that all the others reach, so a
+ * firewall that closes every member causes no switchover.
+ */
+final class ClosedPrimarySwitchover {
+
+    /** Also keeps a primary from being left twice in a row. */
+    private static final Duration AGAIN = Duration.ofMinutes(10);
+
+    private ClosedPrimarySwitchover() {}
+
+    static List<ClusterEvent> events(
+            ClusterState state, Leadership leader, Observations seen, Instant now, IdGenerator ids) {
+        var witnesses = new TreeMap<InstanceId, ClosedPrimary>();
+        for (var id : state.instances().keySet()) {
+            var report = seen.node(id).word().filter(word -> streamsFrom(state, leader, word));
+            var closed = report.stream()
+                    .flatMap(word -> word.troubles().stream())
+                    .flatMap(text -> ClosedPrimary.in(text, leader.instance()).stream())
+                    .findFirst();
+            if (report.isPresent() && closed.isEmpty()) {
+                return List.of();
+            }
+            closed.ifPresent(found -> witnesses.put(id, found));
+        }
+        if (state.paused() || witnesses.size() < 2 || wasTriedLately(state, leader, now)) {
+            return List.of();
+        }
+        var open = witnesses.keySet().stream()
+                .filter(id -> witnesses.entrySet().stream()
+                        .allMatch(other -> other.getKey().equals(id)
+                                || other.getValue().reached().contains(id)))
+                .toList();
+        var why = ClosedPrimary.REASON + leader.instance();
+        return Stream.concat(
+                        Stream.of(Optional.<InstanceId>empty()), open.stream().map(Optional::of))
+                .map(to -> OwnAccord.decide(state, new ClusterCommand.Switchover(to), why, seen, now, ids))
+                .map(decision ->
+                        decision instanceof Decision.Accepted accepted ? accepted.events() : List.<ClusterEvent>of())
+                .filter(events -> events.stream()
+                        .anyMatch(event -> event instanceof SwitchoverStarted started && open.contains(started.to())))
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private static boolean wasTriedLately(ClusterState state, Leadership leader, Instant now) {
+        return state.instance(leader.instance())
+                .flatMap(primary -> primary.integrityOrNone().switchoverAt())
+                .filter(at -> now.isBefore(at.plus(AGAIN)))
+                .isPresent();
+    }
+
+    private static boolean streamsFrom(ClusterState state, Leadership leader, AgentReport report) {
+        var address =
+                state.instance(leader.instance()).map(primary -> primary.spec().address());
+        return !report.instance().equals(leader.instance())
+                && report.postgres()
+                        .upstream()
+                        .filter(PostgresReport.Upstream::streaming)
+                        .filter(upstream -> upstream.address().isEmpty()
+                                || upstream.address().equals(address))
+                        .isPresent();
+    }
+}

@@ -1,0 +1,56 @@
+package io.matriarch.cluster;
+
+import static io.matriarch.testing.Scene.aCluster;
+import static io.matriarch.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.internal.ClosedPrimary;
+import io.matriarch.testing.Scene;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClosedPrimarySwitchoverTest {
+
+    private final Scene scene =
+            aCluster().primaryAt(1, "0/3000000").standbyAt(2, "0/3000000").standbyAt(3, "0/3000000");
+
+    private static String closed(int... reached) {
+        return new ClosedPrimary(
+                        instance(1),
+                        IntStream.of(reached).mapToObj(Scene::instance).toList())
+                .sentence();
+    }
+
+    private List<SwitchoverStarted> switchovers() {
+        return scene.react().react().recorded().stream()
+                .filter(SwitchoverStarted.class::isInstance)
+                .map(SwitchoverStarted.class::cast)
+                .toList();
+    }
+
+    @Test
+    void handsOverToAStandbyThatTheOthersReach() {
+        scene.withTrouble(2, closed(3)).withTrouble(3, closed());
+
+        assertThat(switchovers()).singleElement().satisfies(started -> {
+            assertThat(started.to()).isEqualTo(instance(3));
+            assertThat(started.reason()).contains("no standby can open a new connection to pg-test-1");
+        });
+    }
+
+    @Test
+    void staysWhileOneStandbyReachesIt() {
+        scene.withTrouble(2, closed(3));
+
+        assertThat(switchovers()).isEmpty();
+    }
+
+    @Test
+    void staysIfEveryMemberIsClosed() {
+        scene.withTrouble(2, closed()).withTrouble(3, closed());
+
+        assertThat(switchovers()).isEmpty();
+    }
+}
