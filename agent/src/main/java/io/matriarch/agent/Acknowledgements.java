@@ -12,7 +12,9 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -81,6 +83,22 @@ final class Acknowledgements {
             return false;
         }
         return !turn.acknowledging.known() || isTold(turn, StandbyRecord.settled(goal.epoch(), StandbySet.NONE));
+    }
+
+    /**
+     * Turns synchronous replication on in a standby leader, with a name that no standby has. Its promotion would otherwise have to wait for the
+     * checkpoint that proves this, while the clients of both sites are held.
+     */
+    static void prepareForSiteSwitch(Turn turn) {
+        var settings = turn.config.settings();
+        var nobody = new StandbySet(1, new TreeSet<>(List.of(turn.config.instance())));
+        if (settings.rpoBytes() == 0
+                && SitePair.isIn(settings)
+                && turn.duty.isIdle()
+                && turn.mayTry()
+                && !turn.acknowledging.counts(Epoch.NONE, nobody)) {
+            turn.serve(new ServerWork.Count(Epoch.NONE, nobody, true));
+        }
     }
 
     /** The next step of a primary. One that shall wait for nobody any more goes the same way. */

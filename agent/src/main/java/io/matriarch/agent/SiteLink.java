@@ -56,7 +56,7 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                                 .map(other -> "it has the system identifier " + other.system())
                                 .orElse(seen.problem()),
                         attempts));
-        var primary = server.filter(found -> found.primary() && link.isReplacedBy(found))
+        var primary = server.filter(found -> found.primary() ? link.isReplacedBy(found) : link.mayRelayLastWal(found))
                 .or(link::primary)
                 .filter(_ -> !isWritableSite(turn));
         var writable = Stream.concat(
@@ -111,6 +111,15 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                                         && !now.primary()
                                         && now.timeline().equals(next.timeline())))
                 .orElse(true);
+    }
+
+    /** A demoted site has no primary. If its last one is lost, the rest of its WAL has to come from another of its members. */
+    private boolean mayRelayLastWal(PeerServer next) {
+        return next.record().filter(record -> record.role() == SiteRole.DEMOTED).isPresent()
+                && primary.filter(last -> next.timeline().compareTo(last.timeline()) >= 0
+                                && attempts(last.address()) == ATTEMPTS
+                                && servers().noneMatch(now -> now.address().equals(last.address())))
+                        .isPresent();
     }
 
     private int attempts(NodeAddress address) {

@@ -61,6 +61,9 @@ final class StandbyLeading {
         } else {
             Following.pursue(turn, goal.system(), true, upstream.get());
         }
+        if (upstream.isPresent() && Following.isStreamingFrom(turn, upstream.get())) {
+            Acknowledgements.prepareForSiteSwitch(turn);
+        }
         if (!held && turn.obstacle().isEmpty()) {
             refusal.ifPresent(turn::blockedBy);
         }

@@ -103,7 +103,7 @@ final class AutoConfiguration {
         }
         return FixedParameters.contains(name)
                 || (name.equals("ssl") && renderedValue(name).equals("on") && membersNeedTls())
-                || (name.equals(DURABILITY) && isAnybodyWaitedFor())
+                || (name.equals(DURABILITY) && mustCommitDurably())
                 || (OF_ARCHIVE.contains(name)
                         && renderedValue("archive_command").contains(BackrestFiles.PROGRAM + " --config="));
     }
@@ -129,10 +129,9 @@ final class AutoConfiguration {
         }
     }
 
-    private boolean isAnybodyWaitedFor() {
+    private boolean mustCommitDurably() {
         try {
-            return Files.exists(rendered)
-                    && !Configuration.waitsForIn(Files.readString(rendered)).equals(Configuration.NOBODY);
+            return Files.exists(rendered) && Configuration.isDurableIn(Files.readString(rendered));
         } catch (IOException unreadable) {
             return true;
         }

@@ -135,6 +135,8 @@ record Configuration(
     /** Of synchronous_commit, by which an acknowledged write is on the disk of a standby. */
     private static final List<String> DURABLE = List.of("on", "remote_apply", "true", "yes", "1");
 
+    private static final String DURABLE_MARK = "# synchronous_commit cannot be lowered.";
+
     private static final int LEAST_SLOTS = 16;
 
     /** Of our defaults, those that an adopted server gets unless it has set them: they shorten a failover, and clients notice none. */
@@ -227,6 +229,12 @@ record Configuration(
                 .orElse(NOBODY);
     }
 
+    /** Whether synchronous_commit has to stay on, by the postgresql.conf that was rendered. An earlier release wrote no mark. */
+    static boolean isDurableIn(String rendered) {
+        return rendered.lines().anyMatch(DURABLE_MARK::equals)
+                || !waitsForIn(rendered).equals(NOBODY);
+    }
+
     /** Whether a server applies later what is committed, by the postgresql.conf that was rendered for it. */
     static boolean isDelayedIn(String rendered) {
         return valuesIn(rendered).containsKey(DELAY);
@@ -282,10 +290,12 @@ record Configuration(
         }
         values.putAll(recovery(role));
         FailoverSlots.adjust(values, settings);
-        if (!waitsFor.equals(NOBODY)
-                && !DURABLE.contains(
-                        values.getOrDefault("synchronous_commit", "on").toLowerCase(Locale.ROOT))) {
-            values.put("synchronous_commit", "on");
+        if (settings.cluster().rpoBytes() == 0 || !waitsFor.equals(NOBODY)) {
+            lines.add(DURABLE_MARK);
+            if (!DURABLE.contains(
+                    values.getOrDefault("synchronous_commit", "on").toLowerCase(Locale.ROOT))) {
+                values.put("synchronous_commit", "on");
+            }
         }
         values.forEach((name, value) -> lines.add(name + " = " + Quoting.setting(value)));
         return String.join("\n", lines) + "\n";

@@ -35,7 +35,7 @@ final class Counting {
 
     /**
      * @param waitsFor synchronous_standby_names
-     * @param first whether commits may have waited for nobody until now
+     * @param first whether commits may have waited for nobody until now; otherwise a standby first needs a {@link CheckpointerProof}
      */
     Counted by(String waitsFor, boolean first, ServerSettings settings) {
         var waited = false;
@@ -49,6 +49,12 @@ final class Counting {
             return new Counted(new Outcome.Done(), Optional.empty());
         }
         postmaster.signal(Signal.HUP);
+        var needsProof = installation.isStandby() && !waitsFor.equals(Configuration.NOBODY);
+        if (needsProof && !first && !isProven()) {
+            return new Counted(
+                    new Outcome.TimedOut("waiting for a checkpoint, which turns synchronous replication on"),
+                    Optional.empty());
+        }
         if (waited && installation.isStandby()) {
             // It counts nobody yet; and whichever of its processes hears late, once it leads, makes commits wait until
             // it has heard.
@@ -59,7 +65,17 @@ final class Counting {
                     new Outcome.TimedOut("PostgreSQL has not applied the new synchronous_standby_names"),
                     Optional.empty());
         }
+        if (needsProof) {
+            installation.checkpointer().request(connections);
+        }
         return barrier(first);
+    }
+
+    private boolean isProven() {
+        return waiting.until(
+                waiting.deadline(PATIENCE),
+                BETWEEN_LOOKS,
+                () -> installation.checkpointer().request(connections));
     }
 
     private boolean isKnown(String waitsFor) {
@@ -71,7 +87,7 @@ final class Counting {
         }
     }
 
-    private static String waitsFor(Connection connection) throws SQLException {
+    static String waitsFor(Connection connection) throws SQLException {
         try (var statement = connection.createStatement();
                 var row = statement.executeQuery("SHOW synchronous_standby_names")) {
             row.next();

@@ -35,6 +35,7 @@ final class Installation {
     private final Certificate certificate;
     private final AutoConfiguration altered;
     private final ReplicationLogin login;
+    private final CheckpointerProof checkpointer = new CheckpointerProof();
 
     Installation(Home home, OsAccount account, ServerFiles files, Commands commands, DeclaredParameters parameters) {
         this.home = home;
@@ -49,6 +50,10 @@ final class Installation {
 
     ReplicationLogin login() {
         return login;
+    }
+
+    CheckpointerProof checkpointer() {
+        return checkpointer;
     }
 
     Path passwordFile() {
@@ -173,6 +178,7 @@ final class Installation {
         }
         var rules = AccessRules.of(
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
+        checkpointer.configured(waitsFor);
         files.configure(
                 home.data().resolve("postgresql.conf"),
                 configuration.render(role) + GivenUpFile.include(home) + DiskOverrides.include(home, role));

@@ -25,6 +25,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
+import io.matriarch.protocol.internal.site.SiteRecord;
+import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
@@ -39,7 +41,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,7 @@ public final class LocalPostgres implements PostgresServer {
 
     private final Processes processes;
     private final Postmaster postmaster;
+    private final Commands commands;
     private final Rewind rewind;
     private final DataInspection inspection;
     private final Provisioning provisioning;
@@ -124,7 +126,7 @@ public final class LocalPostgres implements PostgresServer {
         waiting = new Waiting(ticker, pause);
         files = new ServerFiles(account);
         quarantineDue = waiting.deadline(Duration.ZERO);
-        var commands = new Commands(account, home.directory());
+        commands = new Commands(account, home.directory());
         working = new Sql(() -> superuser(), ticker);
         catalog = new CatalogWork(clock);
         differences = new DriftWatch(working, this::insideOf, ticker);
@@ -341,6 +343,10 @@ public final class LocalPostgres implements PostgresServer {
             working.hangUp();
             observing.hangUp();
             log.skipToEnd();
+            if (role instanceof StartAs.StandbyOfNobody && isCrashedPrimaryOfAFencedSite()) {
+                installation.configure(settings, new StartAs.RewindTarget());
+                CrashRecovery.run(home.data(), programs, commands);
+            }
             LOG.debug("starting PostgreSQL as {}", role);
             return parameters.start(settings, () -> {
                 installation.configure(settings, role);
@@ -349,10 +355,21 @@ public final class LocalPostgres implements PostgresServer {
                     guard.regainAccess(programs);
                 }
                 var started = postmaster.start(programs, fences);
+                if (started instanceof Outcome.Done) {
+                    installation.checkpointer().started(installation.waitsFor());
+                }
                 wal.grows();
                 return started;
             });
         });
+    }
+
+    /** Not with damaged WAL, where the recovery would write over the commits behind the damage. */
+    private boolean isCrashedPrimaryOfAFencedSite() throws IOException {
+        return SiteRecord.of(settings.cluster()).role() == SiteRole.FENCED
+                && !installation.isStandby()
+                && inspection.control().state().equals("in production")
+                && wal.survey().damage().isEmpty();
     }
 
     @Override
@@ -396,9 +413,12 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Counted count(Epoch epoch, StandbySet standbys, boolean first) {
-        var connections = (Supplier<Sql>) () -> new Sql(() -> superuser(), ticker);
-        return new Counting(installation, postmaster, waiting, connections)
+        return new Counting(installation, postmaster, waiting, this::newConnection)
                 .by(Configuration.waitingFor(epoch, standbys), first, settings);
+    }
+
+    private Sql newConnection() {
+        return new Sql(this::superuser, ticker);
     }
 
     @Override
@@ -631,6 +651,10 @@ public final class LocalPostgres implements PostgresServer {
     private Outcome applyDeclarations() {
         try {
             installation.beginDelay(settings);
+            if (installation.isStandby() && !installation.waitsFor().equals(Configuration.NOBODY)) {
+                // Now, so that no promotion has to wait for it.
+                installation.checkpointer().request(this::newConnection);
+            }
         } catch (IOException e) {
             return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }

@@ -17,6 +17,7 @@ import io.matriarch.protocol.spec.Interior;
 import io.matriarch.protocol.spec.Periphery;
 import io.matriarch.protocol.spec.VirtualAddressSpec;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -186,6 +187,20 @@ class ConfigurationTest {
     }
 
     @Test
+    void withoutALossBoundCommitsStayDurableWhileThePrimaryIsAlone() {
+        var declared = ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), 0);
+        var parameters = new TreeMap<>(Map.of("synchronous_commit", "off"));
+
+        var text = configuration(declared, parameters, Configuration.NOBODY, new TreeMap<>())
+                .render(new StartAs.Primary());
+
+        assertThat(text).contains("synchronous_commit = 'on'");
+        assertThat(Configuration.isDurableIn(text)).isTrue();
+        assertThat(Configuration.isDurableIn(configuration(parameters).render(new StartAs.Primary())))
+                .isFalse();
+    }
+
+    @Test
     void aStandbyHasAtLeastWhatItsPrimaryHas() {
         var parameters = new TreeMap<String, String>();
         parameters.put("max_connections", "50");
@@ -223,7 +238,15 @@ class ConfigurationTest {
 
     private static Configuration configuration(
             SortedMap<String, String> parameters, String waitsFor, SortedMap<String, Integer> ofPrimary) {
-        var settings = Herd.declared(ClusterSettings.defaults(), 5432, List.of(), List.of(), parameters);
+        return configuration(ClusterSettings.defaults(), parameters, waitsFor, ofPrimary);
+    }
+
+    private static Configuration configuration(
+            ClusterSettings cluster,
+            SortedMap<String, String> parameters,
+            String waitsFor,
+            SortedMap<String, Integer> ofPrimary) {
+        var settings = Herd.declared(cluster, 5432, List.of(), List.of(), parameters);
         var members = List.of(
                 new Member(InstanceId.parse("pg-test-1"), new NodeAddress("10.10.10.11")),
                 new Member(InstanceId.parse("pg-test-2"), new NodeAddress("10.10.10.12")));

@@ -100,6 +100,93 @@ class QuorumIT {
         }
     }
 
+    /** As the leader of a standby site has, or any standby before the cluster was adopted or declared with pg_rpo 0. */
+    @Test
+    void aStandbyThatWaitedForNobodyIsNotReadyUntilItsCheckpointerKnows() throws Exception {
+        try (var herd = following(2, FIRST)) {
+            var standby = herd.member(2).server();
+            Herd.assertDone(standby.count(FIRST, StandbySet.NONE, false).outcome());
+            herd.member(2).execute("CHECKPOINT");
+            var checkpointer = checkpointer(herd, 2);
+            FencingIT.signal(checkpointer, "STOP");
+            var late = standby.count(new Epoch(2), set(herd, 1), false).outcome();
+            var stillLate = standby.count(new Epoch(2), set(herd, 1), false).outcome();
+            FencingIT.signal(checkpointer, "CONT");
+
+            assertThat(List.of(late, stillLate)).hasOnlyElementsOfType(Outcome.TimedOut.class);
+            Eventually.asserting(Herd.LIMIT, () -> count(herd, 2, new Epoch(2), false, 1));
+            Herd.assertDone(standby.promote(Duration.ofSeconds(10)));
+            assertThat(holdsCommit(herd, 2)).isTrue();
+        }
+    }
+
+    @Test
+    void aStandbyThatHasAlwaysWaitedIsPromotedWithALateCheckpointer() throws Exception {
+        try (var herd = following(2, FIRST)) {
+            count(herd, 2, FIRST, false, 1);
+            var checkpointer = checkpointer(herd, 2);
+            FencingIT.signal(checkpointer, "STOP");
+            try {
+                count(herd, 2, new Epoch(2), false, 1);
+                Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+                assertThat(holdsCommit(herd, 2)).isTrue();
+            } finally {
+                FencingIT.signal(checkpointer, "CONT");
+            }
+        }
+    }
+
+    @Test
+    void aPrimaryThatWasAloneReportsNoBarrierUntilItsCheckpointerKnows() throws Exception {
+        try (var herd = following(2, FIRST)) {
+            var checkpointer = checkpointer(herd, 1);
+            FencingIT.signal(checkpointer, "STOP");
+            var counted = CompletableFuture.supplyAsync(
+                    () -> count(herd, 1, new Epoch(2), true, 2), Thread::startVirtualThread);
+            try {
+                Eventually.within(
+                        Herd.LIMIT,
+                        () -> herd.member(1)
+                                .query("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'CheckpointStart'")
+                                .equals("1"));
+                assertThat(counted).isNotDone();
+            } finally {
+                FencingIT.signal(checkpointer, "CONT");
+            }
+
+            assertThat(counted.get(30, TimeUnit.SECONDS).barrier()).isPresent();
+            assertThat(holdsCommit(herd, 1)).isTrue();
+        }
+    }
+
+    @Test
+    void theWarningOfAWraparoundIsNoFailure() throws SQLException {
+        try (var herd = following(2, FIRST);
+                var locker = herd.member(1).superuser();
+                var statement = locker.createStatement()) {
+            var primary = herd.member(1);
+            primary.execute("CREATE TABLE old ()");
+            locker.setAutoCommit(false);
+            statement.execute("LOCK TABLE old IN SHARE UPDATE EXCLUSIVE MODE");
+            var old = primary.query("SELECT (txid_current() + 2147483649 + 20000000) % 4294967296");
+            primary.execute(
+                    "UPDATE pg_class SET relfrozenxid = '%s' WHERE relname = 'old'".formatted(old),
+                    "UPDATE pg_database SET datfrozenxid = '%s' WHERE datname = 'postgres'".formatted(old));
+            primary.executeIn("template1", "VACUUM FREEZE");
+            statement.execute("SELECT txid_current()");
+            assertThat((Throwable) statement.getWarnings()).hasMessageContaining("must be vacuumed");
+            count(herd, 1, FIRST, true, 2);
+
+            Herd.assertDone(primary.server().commit());
+            Herd.assertDone(primary.server().commit(FIRST, set(herd, 2)));
+        }
+    }
+
+    private static long checkpointer(Herd herd, int seq) {
+        return Long.parseLong(
+                herd.member(seq).query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
+    }
+
     /** As after the cluster was declared async. */
     @Test
     void aStandbyThatKeepsItsNameIsCountedStillAndCanLeadAlone() {

@@ -56,6 +56,19 @@ final class SiteMutants {
                                 "protocol.cluster.TimelineNumbers#after",
                                 "protocol.event.SiteRoleChanged#spentTimeline",
                                 Constants.EMPTY)),
+                new Mutant(
+                        "site-promoted-with-a-late-checkpointer",
+                        Family.PROTOCOL,
+                        "a standby leader is promoted before its checkpointer has turned synchronous replication on",
+                        List.of(
+                                Mutation.skipCall(
+                                        "agent.StandbyLeading#pursue", "agent.Acknowledgements#prepareForSiteSwitch"),
+                                Mutation.callYields(
+                                        "agent.Acknowledgements#tell", "java.util.List#contains", Constants.TRUE)),
+                        new Exposure.InQuorumMode(new Exposure.OfSize(
+                                3, Exposure.strike(1, 1, 0, new Fault.Command(OperatorCommand.SITE_SWITCHOVER)))),
+                        Invariant.LOSS_WITHIN_RPO,
+                        4 * MOST_SEEDS),
                 mutant(
                         "inventory-reverses-the-sites",
                         "an old inventory restores the first direction",

@@ -32,7 +32,8 @@ final class SiteFaults {
         PARTITION,
         HOSTS_PARTITION,
         COURIER,
-        INVENTORY
+        INVENTORY,
+        CHECKPOINTER
     }
 
     private static final List<Integer> COUNTS = List.of(0, 1, 1, 1, 2, 3);
@@ -111,6 +112,7 @@ final class SiteFaults {
             case PARTITION -> after(lasts, sites.partition());
             case HOSTS_PARTITION -> after(lasts, sites.cutHosts());
             case COURIER -> after(lasts, sites.disturbCouriers());
+            case CHECKPOINTER -> after(lasts, sites.delayCheckpointers(site));
             case INVENTORY -> site.orchestrators.execute(new ClusterCommand.Apply(site.spec), _ -> {});
         }
     }

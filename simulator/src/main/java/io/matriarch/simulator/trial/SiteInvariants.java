@@ -1,6 +1,8 @@
 package io.matriarch.simulator.trial;
 
+import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.FaultKind;
@@ -40,6 +42,10 @@ final class SiteInvariants {
     private final List<Commit> commits = new ArrayList<>();
     private final Map<InstanceId, Long> agentStarts = new TreeMap<>();
     private final Set<InstanceId> unchecked = new TreeSet<>();
+
+    /** The sites whose record in etcd promises that every commit is on a standby. */
+    private final Set<ClusterName> synchronous = new TreeSet<>();
+
     private @Nullable World givenUp;
     private long reachableSinceNanos = NEVER;
     private long tokenNanos;
@@ -79,6 +85,12 @@ final class SiteInvariants {
                     throw new EndlessException("%d events were journaled".formatted(events));
                 }
             }
+            case Happening.StandbysRecorded(var record, var _) -> {
+                synchronous.remove(site.spec.name());
+                if (!record.inForce().contains(StandbySet.NONE)) {
+                    synchronous.add(site.spec.name());
+                }
+            }
             case Happening.AgentStarted(var instance)
             when !site.node(instance).postgres().isRunning() -> agentStarts.put(instance, at);
             case Happening.ForksMixed mixed ->
@@ -109,6 +121,11 @@ final class SiteInvariants {
             return;
         }
         var server = site.node(write.by()).postgres();
+        if (synchronous.contains(site.spec.name()) && !server.commitsWait()) {
+            violated(
+                    Invariant.LOSS_WITHIN_RPO,
+                    write.by() + " acknowledges a write alone, and etcd says that a standby has it");
+        }
         if (unchecked.remove(write.by())) {
             judge(site, server);
         }

@@ -173,6 +173,13 @@ final class TwoSites {
         return toggle("partition between the hosts of the sites", on -> eachWay(on ? network::cut : network::mend));
     }
 
+    /** Until the result is run. */
+    Runnable delayCheckpointers(World site) {
+        return toggle(
+                "delay of the checkpointers of " + site.spec.name(),
+                on -> site.all().forEach(node -> node.postgres().delayCheckpointer(on)));
+    }
+
     private Runnable toggle(String what, Consumer<Boolean> condition) {
         return holds.hold(
                 what,

@@ -17,6 +17,11 @@ final class Commits {
     private final ArrayDeque<Commit> unreplicated = new ArrayDeque<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private SyncRule rule = new SyncRule.Off();
+    private boolean checkpointerIsLate;
+
+    /** Whether commits wait at all: the flag that the checkpointer sets when it has read the rule. */
+    private boolean waits;
+
     private boolean flushing;
     private boolean flushHeld;
 
@@ -138,7 +143,7 @@ final class Commits {
         server.flushed();
         while (!unflushed.isEmpty() && unflushed.peek().end() <= target) {
             var commit = unflushed.poll();
-            if (rule instanceof SyncRule.Off || !commit.counted()) {
+            if (rule instanceof SyncRule.Off || !waits || !commit.counted()) {
                 commit.answer().accept(committed(commit));
             } else {
                 unreplicated.add(commit);
@@ -172,7 +177,24 @@ final class Commits {
     void follow(SyncRule fresh) {
         server.foresight.spoil();
         rule = fresh;
+        if (!checkpointerIsLate || !server.isRunning()) {
+            waits = isSynchronous();
+        }
         acknowledge();
+    }
+
+    /** While it is late it reads no new rule and completes no checkpoint. */
+    void delayCheckpointer(boolean late) {
+        checkpointerIsLate = late;
+        follow(rule);
+    }
+
+    boolean checkpointerIsLate() {
+        return checkpointerIsLate;
+    }
+
+    boolean wouldWait() {
+        return waits;
     }
 
     SyncRule rule() {

@@ -37,6 +37,19 @@ final class Counting {
                 return;
             }
             server.whenActing(() -> server.commits.follow(rule));
+            if (!first
+                    && server.data().standby
+                    && !(rule instanceof SyncRule.Off)
+                    && server.commits.checkpointerIsLate()
+                    && !server.commits.wouldWait()) {
+                agent.after(
+                        PATIENCE_NANOS,
+                        () -> done.accept(counted(
+                                new Outcome.TimedOut(
+                                        "waiting for a checkpoint, which turns synchronous replication on"),
+                                Optional.empty())));
+                return;
+            }
             if (waited && agent.server.data().standby) {
                 done.accept(counted(new Outcome.Done(), Optional.empty()));
                 return;

@@ -286,7 +286,7 @@ final class Lifecycle {
             done.accept(AgentSide.failed("This connection has been closed."));
         } else if (patienceNanos <= 0) {
             done.accept(AgentSide.timedOut("the checkpoint took more than 10 min"));
-        } else if (!server.isHung() && server.checkpoint()) {
+        } else if (!server.isHung() && !server.commits.checkpointerIsLate() && server.checkpoint()) {
             done.accept(AgentSide.done());
         } else {
             agent.after(ANSWER_NANOS / 30, () -> finishCheckpoint(patienceNanos - ANSWER_NANOS / 30, done));

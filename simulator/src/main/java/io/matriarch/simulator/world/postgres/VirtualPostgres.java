@@ -453,6 +453,16 @@ public final class VirtualPostgres {
         }
     }
 
+    /** Whether commits wait for standbys at all, which the checkpointer decides. */
+    public boolean commitsWait() {
+        return server.commits.wouldWait();
+    }
+
+    /** The checkpointer reads no new configuration, and no CHECKPOINT returns. */
+    public void delayCheckpointer(boolean on) {
+        server.commits.delayCheckpointer(on);
+    }
+
     /** Clients and the agent's looks find no free connection; replication has its own. */
     public void exhaustConnections(boolean on) {
         server.exhaust(on);
