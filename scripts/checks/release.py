@@ -1,0 +1,152 @@
+"""Runs every test that a release needs, and prints one table. Exits with 0 if all have passed on these sources."""
+
+import argparse
+import hashlib
+import json
+import os
+import re
+import secrets
+import shlex
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
+from fnmatch import fnmatch
+from pathlib import Path
+
+from checks import verdicts
+from checks.results import FAILED, PASSED, Result, clock, count_tests
+
+SKIPPED = "SKIPPED"
+SEEDS = 1000
+HUNG_AFTER = "3h"
+LONG_TESTS = ("*SystemIT", "InstallationIT", "LiveIT")
+ON_DEBIAN_13 = ("GettingStartedSystemIT", "PackageSystemIT", "TwoInstallationsSystemIT")
+EXAMPLES = """examples:
+  ./dev release                     run what has no verdict on these sources; Ctrl-C and run it again to resume
+  ./dev release --failed            run what has failed or has never run, whatever the sources were
+  ./dev release 'seeds:*' mutants   run these steps again
+  ./dev release --show              only print the table"""
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    words: Sequence[str]
+    has_reports: bool = False
+
+
+def sources_hash() -> str:
+    """Of the files that git does not ignore, without the docs."""
+    listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", ":!docs", ":!*.md"]
+    digest = hashlib.sha256()
+    for name in sorted(set(subprocess.check_output(listing).split(b"\0"))):
+        file = Path(os.fsdecode(name))
+        if file.is_file():
+            digest.update(name + b"\0" + hashlib.sha256(file.read_bytes()).digest())
+    return digest.hexdigest()[:12]
+
+
+def long_tests() -> list[str]:
+    return sorted({file.stem for name in LONG_TESTS for file in Path().glob(f"*/src/test/java/**/{name}.java")})
+
+
+def profiles() -> list[str]:
+    """The simulator lists them when it refuses a name."""
+    said = subprocess.run(["./matriarch", "simulate", "--profile", "?"], capture_output=True, text=True).stderr
+    found = re.search(r"use one of (.*), or the name of a fault", said)
+    if not found:
+        sys.exit(f"{said}error: the simulator has not listed its profiles")
+    return found[1].split(", ")
+
+
+def fresh_seeds(profile: str) -> Step:
+    first = 10**8 + secrets.randbelow(10**9)
+    seeds = f"{first}..{first + SEEDS - 1}"
+    return Step(f"seeds:{profile}", ["./matriarch", "simulate", "--profile", profile, "--seeds", seeds])
+
+
+def all_steps() -> list[Step]:
+    debian_13 = ["env", "TEST_HOSTS_DEBIAN=13"]
+    return [
+        Step("ci", ["env", "CI=1", ".ci/run"]),
+        Step("mutants", ["./matriarch", "simulate", "--mutants"]),
+        *(Step(f"system:{test}", ["./dev", "system", test], True) for test in long_tests()),
+        Step("stores", ["./dev", "stores"], True),
+        *(Step(f"matrix:{version}", ["./dev", "matrix", str(version)]) for version in range(14, 19)),
+        Step("console", ["./dev", "console"]),
+        Step("soak", ["./dev", "soak", "--minutes", "2", "--faults", "2", "--scale", "5"]),
+        Step("debian13:demo", [*debian_13, "scripts/test-hosts", "exec", "./matriarch", "demo", "--once"]),
+        *(Step(f"debian13:{test}", [*debian_13, "./dev", "system", test], True) for test in ON_DEBIAN_13),
+        *map(fresh_seeds, profiles()),
+    ]
+
+
+def judge(code: int, reports: Sequence[Path]) -> str:
+    """For a step with test reports: Maven also succeeds if every test was skipped, or none was found."""
+    result = Result("", PASSED if code == 0 else FAILED)
+    for directory in reports:
+        count_tests(result, directory)
+    return SKIPPED if result.verdict == PASSED and (result.skipped or not result.tests) else result.verdict
+
+
+def run(step: Step, sources: str, directory: Path) -> verdicts.Verdict:
+    log = directory / f"{sources}-{step.name.replace(':', '-')}.log"
+    command = shlex.join(step.words)
+    print(f"==> {step.name}: {command} ({log})", file=sys.stderr, flush=True)
+    for stale in Path().glob("*/target/failsafe-reports/TEST-*.xml"):
+        stale.unlink()
+    began = time.monotonic()
+    with log.open("a") as out:
+        limited = ["timeout", "--foreground", "--verbose", "--kill-after=1m", HUNG_AFTER, *step.words]
+        code = subprocess.call(limited, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+    if sources_hash() != sources:
+        sys.exit(f"error: the sources have changed during {step.name}, so it has no verdict")
+    result = PASSED if code == 0 else FAILED
+    if step.has_reports:
+        result = judge(code, list(Path().glob("*/target/failsafe-reports")))
+    seconds = round(time.monotonic() - began, 1)
+    print(f"<== {step.name} {result} in {clock(seconds)}", file=sys.stderr, flush=True)
+    return verdicts.Verdict(step.name, sources, result, seconds, command)
+
+
+def parser() -> argparse.ArgumentParser:
+    state = Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state", "matriarch/release")
+    parser = argparse.ArgumentParser(
+        prog="./dev release", description=__doc__, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("steps", nargs="*", metavar="STEP", help="run only these, whatever their verdict; * matches")
+    parser.add_argument("--failed", action="store_true", help="run only what has not passed")
+    parser.add_argument("--show", action="store_true", help="run nothing")
+    parser.add_argument("--output", choices=("text", "json"), default="text")
+    parser.add_argument("--results", type=Path, default=state, metavar="DIR", help=f"verdicts and logs ({state})")
+    return parser
+
+
+def main() -> int:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # an interrupted step gets no verdict
+    arguments = parser()
+    options = arguments.parse_intermixed_args()
+    steps, sources, file = all_steps(), sources_hash(), options.results / "verdicts.jsonl"
+    for pattern in options.steps:
+        if not any(fnmatch(step.name, pattern) for step in steps):
+            arguments.error(f"no step is called {pattern}; ./dev release --show lists them")
+    options.results.mkdir(parents=True, exist_ok=True)
+    for step in [] if options.show else steps:
+        is_named = any(fnmatch(step.name, pattern) for pattern in options.steps)
+        is_due = verdicts.is_due(verdicts.standing(step.name, sources, verdicts.load(file)), sources, options.failed)
+        if (is_named and (is_due or not options.failed)) if options.steps else is_due:
+            verdicts.append(file, run(step, sources, options.results))
+    table = [verdicts.standing(step.name, sources, verdicts.load(file)) for step in steps]
+    qualified = verdicts.qualifies(table, sources)
+    if options.output == "json":
+        print(json.dumps({"sources": sources, "qualified": qualified, "steps": [asdict(each) for each in table]}))
+    else:
+        print(verdicts.render(table, sources))
+    return 0 if qualified else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
