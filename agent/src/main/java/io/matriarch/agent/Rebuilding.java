@@ -137,7 +137,8 @@ record Rebuilding(
         return discard.wal()
                 .filter(wal -> begun.filter(last -> last.timeline().equals(wal.timeline())
                                 && last.from().equals(wal.from())
-                                && last.commits().equals(wal.commits()))
+                                && last.commits().equals(wal.commits())
+                                && last.lastCommit().equals(wal.lastCommit()))
                         .isPresent())
                 .map(wal -> new WalStorage.Discard.Known(Optional.of(wal.permitted()), discard.unreadable()))
                 .orElse(discard);

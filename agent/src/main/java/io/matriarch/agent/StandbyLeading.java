@@ -6,6 +6,7 @@ import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment.Lead;
+import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Duration;
@@ -51,7 +52,9 @@ final class StandbyLeading {
         var refusal = turn.obstacle();
         var upstream = AgentDecider.upstream(turn);
         var role = SiteLink.record(turn.pledge, turn.config).role();
-        if (role == SiteRole.FENCED) {
+        if (role == SiteRole.FENCED && awaitsFencedConfiguration(turn)) {
+            turn.blockedBy("waiting for the configuration of a fenced site");
+        } else if (role == SiteRole.FENCED) {
             // If it streamed, members with more WAL would be rewound to it.
             runAlone(turn, "this site is fenced until `matriarch site rejoin`");
         } else if (upstream.isEmpty()) {
@@ -73,6 +76,13 @@ final class StandbyLeading {
     static boolean keepsWal(Turn turn, Lead goal) {
         return SiteLink.record(turn.pledge, turn.config).role().keepsWal()
                 || goal.site().filter(site -> site.role().keepsWal()).isPresent();
+    }
+
+    /** The first start as a fenced site ends the transactions that a crash has left open, and goes by the configuration. */
+    private static boolean awaitsFencedConfiguration(Turn turn) {
+        return !turn.server.isUp()
+                && SiteRecord.of(turn.config.settings()).role() != SiteRole.FENCED
+                && turn.channels.stream().anyMatch(channel -> channel != Input.DECIDER_CHANNEL);
     }
 
     private static void runAlone(Turn turn, String why) {

@@ -80,10 +80,10 @@ write_file() { # PATH MODE TEXT
     printf '%s' "$3" >"$new"
     chmod "$2" "$new"
     case $1 in /etc/sudoers.d/*) visudo -cf "$new" >/dev/null ;; esac
+    case $1 in */matriarch-etcd.service) note_etcd_has_run ;; esac
     sync "$new"
     mv -f "$new" "$1"
     case $1 in /etc/systemd/*) systemctl daemon-reload ;; esac
-    case $1 in */matriarch-etcd.service) note_etcd_has_run ;; esac
 }
 
 # The unit notes this itself, but only at the member's next start.

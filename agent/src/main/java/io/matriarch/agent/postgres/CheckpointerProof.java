@@ -60,6 +60,8 @@ final class CheckpointerProof {
         }
         try (var statement = connection.createStatement()) {
             statement.execute("CHECKPOINT");
+            // It may have looked for a reload just before the signal, and for a request only afterwards.
+            statement.execute("CHECKPOINT");
         }
         return true;
     }

@@ -345,6 +345,7 @@ public final class LocalPostgres implements PostgresServer {
             log.skipToEnd();
             if (role instanceof StartAs.StandbyOfNobody && isCrashedPrimaryOfAFencedSite()) {
                 installation.configure(settings, new StartAs.RewindTarget());
+                postmaster.forgetDeadPredecessor();
                 CrashRecovery.run(home.data(), programs, commands);
             }
             LOG.debug("starting PostgreSQL as {}", role);
@@ -368,7 +369,8 @@ public final class LocalPostgres implements PostgresServer {
     private boolean isCrashedPrimaryOfAFencedSite() throws IOException {
         return SiteRecord.of(settings.cluster()).role() == SiteRole.FENCED
                 && !installation.isStandby()
-                && inspection.control().state().equals("in production")
+                && !inspection.control().wasStandby()
+                && !inspection.control().isCleanlyShutDown()
                 && wal.survey().damage().isEmpty();
     }
 
@@ -750,7 +752,7 @@ public final class LocalPostgres implements PostgresServer {
             settings = fresh;
             if (inspect() instanceof DataDirectory.Present) {
                 parameters.primaryHas(inspection.control().settings());
-                installation.configure(fresh, installation.configuredRole());
+                installation.configure(fresh, installation.configuredRole(), installation.waitsFor());
                 // Nothing else is done before a configuration is taken over, so a wrong rule may not hold it up.
                 if (access().check(fresh) instanceof Outcome.Failed wrong) {
                     LOG.warn("{}", wrong.why());

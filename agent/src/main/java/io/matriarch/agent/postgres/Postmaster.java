@@ -103,6 +103,13 @@ final class Postmaster {
         Files.deleteIfExists(data.resolve("postmaster.pid"));
     }
 
+    /** The same before a single-user server, unless a process is left. */
+    void forgetDeadPredecessor() throws IOException {
+        if (processes.all().isEmpty()) {
+            forgetPredecessor();
+        }
+    }
+
     private Process succeed(Programs programs) throws IOException {
         synchronized (exitListeners) {
             var process = launch(programs);

@@ -123,7 +123,14 @@ class QuorumIT {
     @Test
     void aStandbyThatHasAlwaysWaitedIsPromotedWithALateCheckpointer() throws Exception {
         try (var herd = following(2, FIRST)) {
+            Herd.assertDone(herd.member(2)
+                    .server()
+                    .follow(new Upstream(
+                            herd.member(1).settings().instance().value(),
+                            herd.member(1).settings().address(),
+                            herd.member(1).settings().cluster().port())));
             count(herd, 2, FIRST, false, 1);
+            Herd.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
             var checkpointer = checkpointer(herd, 2);
             FencingIT.signal(checkpointer, "STOP");
             try {

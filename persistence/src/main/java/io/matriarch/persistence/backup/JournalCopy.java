@@ -14,7 +14,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -56,21 +55,13 @@ public final class JournalCopy {
     /** Writes the journal as of one moment, while others go on writing to it. Leaves {@code out} open. */
     public static void backup(DataSource journal, OutputStream out, Progress progress) throws IOException {
         try (var connection = journal.getConnection()) {
-            var tables = Tables.snapshot(connection);
-            requireRestorable(connection);
-            tables.copyTo(BackupFormat.writer(out).and(new Counting("rows written", 0, progress)));
+            Tables.snapshot(connection)
+                    .copyTo(BackupFormat.writer(out)
+                            .and(new ReadableEvents())
+                            .and(new Counting("rows written", 0, progress)));
             connection.rollback();
         } catch (SQLException failed) {
             throw new JournalException("cannot read the journal: " + failed.getMessage(), failed);
-        }
-    }
-
-    private static void requireRestorable(Connection snapshot) {
-        try {
-            replay(new JdbcEventLog(OpenTransaction.of(snapshot)), Optional.empty(), Progress.NONE);
-        } catch (UnreadableEventException | IllegalArgumentException refused) {
-            throw new JournalException(
-                    "a backup of this journal could not be restored: " + refused.getMessage(), refused);
         }
     }
 

@@ -50,6 +50,10 @@ public final class JournalDatabase implements AutoCloseable {
                 pool.close();
                 backup.take();
                 pool = ConnectionPool.open(config);
+                if (config.file().isPresent()) {
+                    // A migration that fails must not lead to another copy at each start.
+                    backup.record(pool);
+                }
             }
             Schema.migrate(pool, config.kind(), backup::record);
             return new JournalDatabase(pool, config);

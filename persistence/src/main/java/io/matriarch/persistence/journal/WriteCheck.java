@@ -39,13 +39,13 @@ final class WriteCheck {
             }
             // Each write makes an H2 file longer for a while.
             if (!writable || file.filter(WriteCheck::hasRoom).isEmpty()) {
-                Statements.update(connection, WRITE);
+                write(connection);
             }
             if (!writable) {
                 LOG.info("the journal can be written again");
             }
             writable = true;
-        } catch (SQLException failed) {
+        } catch (SQLException | RuntimeException failed) {
             if (writable) {
                 LOG.error("the journal cannot be written: {}", failed.getMessage());
             }
@@ -54,11 +54,23 @@ final class WriteCheck {
         return writable;
     }
 
+    /** A commit that waits for a standby keeps its row lock after the client has given up. Later checks must not queue behind it. */
+    private void write(Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        if (file.isEmpty()) {
+            Statements.update(connection, "SET LOCAL lock_timeout = '2s'");
+        }
+        Statements.update(connection, WRITE);
+        connection.commit();
+    }
+
     /** H2 closes its store after one failed write, but its sessions stay valid for the pool and keep the file from being opened again. */
     private void requireOpenStore(Connection connection) throws SQLException {
-        var database = ((SessionLocal) connection.unwrap(JdbcConnection.class).getSession()).getDatabase();
-        if (database.getStore().getMvStore().isClosed()) {
-            database.shutdownImmediately();
+        var session = (SessionLocal) connection.unwrap(JdbcConnection.class).getSession();
+        if (session.isClosed() || session.getDatabase().getStore().getMvStore().isClosed()) {
+            if (!session.isClosed()) {
+                session.getDatabase().shutdownImmediately();
+            }
             pool.getHikariPoolMXBean().softEvictConnections();
             throw new SQLException("a write to %s has failed; is its disk full?".formatted(file.orElseThrow()));
         }
