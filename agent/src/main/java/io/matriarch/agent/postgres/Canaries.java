@@ -56,9 +56,10 @@ final class Canaries implements AutoCloseable {
     }
 
     /** PostgreSQL reports a canceled wait for standbys as a success with a warning, which has no SQLSTATE of its own and may be translated. */
+    @SuppressWarnings("NullAway") // it would read annotations of the driver that are not on the class path
     private static boolean isCanceledWait(SQLWarning warning) {
-        var sent = warning instanceof PSQLWarning own ? own.getServerErrorMessage() : null;
-        return sent != null && "syncrep.c".equals(sent.getFile());
+        return warning instanceof PSQLWarning sent
+                && "syncrep.c".equals(sent.getServerErrorMessage().getFile());
     }
 
     private static String countedBy(Statement statement) throws SQLException {
