@@ -332,7 +332,14 @@ class StreamingIT {
             try (var files = Files.list(herd.member(2).home().directory())) {
                 assertThat(files.map(file -> file.getFileName().toString()))
                         .containsExactlyInAnyOrder(
-                                "data", "logs", "page-damage-cleared", "secrets", "slots", "sockets", "wal-position");
+                                "data",
+                                "logs",
+                                "owner-id",
+                                "page-damage-cleared",
+                                "secrets",
+                                "slots",
+                                "sockets",
+                                "wal-position");
             }
         }
     }
