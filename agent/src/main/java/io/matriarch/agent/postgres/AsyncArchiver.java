@@ -11,7 +11,10 @@ import java.util.List;
 /** pgBackRest's asynchronous archive-push. It leaves PostgreSQL's session and directory, so it outlives the server. */
 record AsyncArchiver(Home home) {
 
-    /** Kills it and its workers, so that none archives a WAL file while a rewind or a recovery replaces it. */
+    /**
+     * Kills it and its workers, so that none archives a WAL file while a rewind or a recovery replaces it. The command that has started it
+     * would wait a minute for its answer, so that is killed too; archive-push.sh then pushes the file itself.
+     */
     void kill() throws IOException {
         var directory = new BackrestFiles(home).directory();
         var locks = new ArrayList<Path>();
@@ -28,7 +31,9 @@ record AsyncArchiver(Home home) {
         ProcessHandle.allProcesses()
                 .filter(process -> {
                     var title = Processes.title(process.pid());
-                    return title.contains(" --config=" + directory + "/") && title.contains(" archive-push:");
+                    return title.contains(" --config=" + directory + "/")
+                            && title.contains(" archive-push")
+                            && !title.contains(" --no-archive-async ");
                 })
                 .forEach(ProcessHandle::destroyForcibly);
         for (var lock : locks) {

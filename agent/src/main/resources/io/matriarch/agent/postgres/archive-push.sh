@@ -65,7 +65,7 @@ push() { # REPOSITORY
         push_now "$file"
     elif has "$file" || is_backlogged; then
         # Before 2.59 only the direct push counts the files that wait behind a failing one towards the queue's limit.
-        push_histories && { backrest archive-push "$wal/$file" || push_now "$file"; }
+        push_histories && { backrest archive-push "$wal/$file" || is_suspended || push_now "$file"; }
     else
         push_now "$file"
     fi

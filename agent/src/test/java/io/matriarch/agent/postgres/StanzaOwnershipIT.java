@@ -25,15 +25,18 @@ import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Real clusters of one name around one repository. */
 class StanzaOwnershipIT {
@@ -164,6 +167,33 @@ class StanzaOwnershipIT {
 
         assertThat(isStored("first", archiveSegment(recovered))).isTrue();
         assertThat(look(recovered).trouble()).isEmpty();
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void archivingGoesOnAtOnceWhenTheAsynchronousProcessIsKilled() throws Exception {
+        var primary = production(1);
+        archiveSegment(primary);
+        // A lock file makes the next push asynchronous, and a pipe in place of archive.info keeps it waiting.
+        var locks = new BackrestFiles(primary.home()).directory().resolve("lock/1");
+        files.directory(locks.getParent());
+        files.directory(locks);
+        files.write(locks.resolve("other.lock"), "");
+        var info = shared.resolve("first/archive/pg-herd/archive.info");
+        var saved = Files.move(info, info.resolveSibling("saved"));
+        assertThat(new ProcessBuilder("mkfifo", "-m", "666", info.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        primary.execute("SELECT txid_current()");
+        primary.execute("SELECT pg_switch_wal()");
+        var pipe = Files.newOutputStream(info);
+        try (pipe) {
+            Files.move(saved, info, StandardCopyOption.REPLACE_EXISTING);
+            new AsyncArchiver(primary.home()).kill();
+
+            assertThat(isStored("first", archiveSegment(primary))).isTrue();
+        }
     }
 
     @Test
