@@ -28,9 +28,11 @@ final class AgentStory {
             case ServerWork.Promote _ -> "promoting PostgreSQL";
             case ServerWork.Follow(var leader) -> "changing the upstream to " + leader.instance();
             case ServerWork.Detach _ -> "detaching from the upstream";
-            case ServerWork.Count(var epoch, var standbys, var _)
+            case ServerWork.Count(var epoch, var standbys, var first)
             when epoch.equals(Epoch.NONE) && !standbys.isEmpty() ->
-                "replication lag nears pg_rpo and etcd is unreachable: commits wait for " + standbys;
+                first
+                        ? "turning synchronous replication on, for a later promotion"
+                        : "replication lag nears pg_rpo and etcd is unreachable: commits wait for " + standbys;
             case ServerWork.Count(var _, var standbys, var _)
             when standbys.isEmpty() -> "clearing synchronous_standby_names";
             case ServerWork.Count(var epoch, var standbys, var first) ->

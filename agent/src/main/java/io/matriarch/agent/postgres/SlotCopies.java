@@ -108,7 +108,12 @@ final class SlotCopies implements AutoCloseable {
         ledger.add(originals.keySet());
         failoverSlots.retain(originals.keySet());
         var warnings = new ArrayList<>(frozen(here));
-        if (managed) {
+        // During a switch the upstream can be any member of the other site, also one that has no copies.
+        if (managed
+                && (!fromOtherSite
+                        || source.ask(ANSWER, Promoting::acceptsWrites)
+                                .toOptional()
+                                .orElse(false))) {
             warnings.addAll(dropLeftovers(here, originals));
         }
         var feedback = holdsCatalog(all) && feedbackDue.hasPassed();

@@ -7,6 +7,7 @@ import io.matriarch.agent.postgres.Herd.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.agent.SlotReport;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -166,6 +167,45 @@ class UserSlotsIT {
                                 .query("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'changes'"))
                         .isEqualTo("0");
             }
+        }
+    }
+
+    @Test
+    void aCopyIsDroppedOnlyOnTheWordOfTheOtherSitesPrimary() throws IOException {
+        try (var herd = Herd.streaming(3)) {
+            var primary = herd.member(1);
+            herd.member(3).server().close();
+            primary.execute("SELECT pg_create_physical_replication_slot('consumer', true)");
+            var copies = "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'consumer'";
+            Eventually.asserting(Herd.LIMIT, () -> {
+                herd.member(2).report();
+                assertThat(herd.member(2).query(copies)).isEqualTo("1");
+            });
+            var standby = herd.declare(
+                    2,
+                    Map.of(
+                            "pg_site_peer",
+                            "pg-east",
+                            "pg_site_hosts",
+                            primary.settings().address().value()));
+
+            followAsOtherSite(standby, herd.member(3));
+            assertThat(standby.query(copies)).isEqualTo("1");
+
+            primary.execute("SELECT pg_drop_replication_slot('consumer')");
+            followAsOtherSite(standby, primary);
+            assertThat(standby.query(copies)).isEqualTo("0");
+        }
+    }
+
+    private static void followAsOtherSite(Animal standby, Animal source) throws IOException {
+        var upstream = new PostgresServer.Upstream(
+                "upstream",
+                source.settings().address(),
+                source.settings().cluster().port());
+        var ledger = new SlotLedger(standby.home().directory().resolve("slots"), new ServerFiles(Herd.account()));
+        try (var copies = new SlotCopies(standby.home(), standby.settings(), upstream, ledger, Ticker.system())) {
+            assertThat(copies.round(true)).isPresent();
         }
     }
 
