@@ -75,6 +75,12 @@ final class BackupsSystemIT {
                 () -> cluster.hasEvent(from, "job-ended") && copies(host).size() == 1);
         assertThat(cluster.succeeds("branch", "list")).contains(branch);
         cluster.awaitHealth();
+        // It refuses logins until it has read the roles from the member, which has only just started.
+        cluster.await(
+                "logins on the branch",
+                () -> host.run(List.of("sh", "-c", "psql -XAtc 'select 1' \"$0\" || true", branch + login))
+                        .strip()
+                        .equals("1"));
         assertThat(host.run(List.of("psql", "-XAtc", "select max(n) from steps", branch + login))
                         .strip())
                 .isEqualTo("1");
