@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.internal.StandbyLimits;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -169,7 +170,7 @@ final class Leading {
             return;
         }
         var end = turn.server.endOfWal();
-        if (WalIntegrity.isLossAccepted(turn, goal)) {
+        if (WalIntegrity.isLossAccepted(turn, goal) || succeedsItsSuccessor(goal, whole)) {
             // A promotion begins a new timeline, to which the standbys can be rewound.
             turn.serve(new ServerWork.StartAlone());
         } else if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
@@ -186,6 +187,17 @@ final class Leading {
                 turn.serve(new ServerWork.StartPrimary());
             }
         }
+    }
+
+    /** A replaced primary is chosen when its successor is lost. That one may have been promoted, so this timeline must not go on. */
+    private static boolean succeedsItsSuccessor(Lead goal, DataDirectory.Present whole) {
+        return !whole.standby()
+                && goal.history().isEmpty()
+                && goal.restored().isEmpty()
+                && goal.quorum().flatMap(Assignment.Quorum::revokedAt).isPresent()
+                && goal.timeline()
+                        .filter(reserved -> whole.timeline().compareTo(reserved) < 0)
+                        .isPresent();
     }
 
     /**

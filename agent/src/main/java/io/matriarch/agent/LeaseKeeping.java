@@ -8,9 +8,12 @@ import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.Assignment.Lead;
+import io.matriarch.protocol.agent.Assignment.Quorum;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.internal.discard.LastLeader;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -194,7 +197,7 @@ final class LeaseKeeping {
                 && !isBeingEnded(turn)
                 && !Failsafe.abstains(turn)
                 && turn.isDue(holding.acquireNotBefore())) {
-            call(turn, new LeaseCall.Acquire(goal.epoch(), claim(goal)));
+            call(turn, new LeaseCall.Acquire(goal.epoch(), claim(turn, goal)));
         }
     }
 
@@ -214,10 +217,33 @@ final class LeaseKeeping {
         return false;
     }
 
-    private static Claim claim(Lead goal) {
-        return goal.quorum()
-                .map(quorum -> new Claim(Optional.of(quorum.standbys()), quorum.revokedAt(), quorum.held()))
-                .orElse(Claim.PLAIN);
+    private static Claim claim(Turn turn, Lead goal) {
+        var quorum = goal.quorum();
+        return new Claim(
+                quorum.map(Quorum::standbys),
+                quorum.flatMap(Quorum::revokedAt),
+                quorum.flatMap(Quorum::held),
+                false,
+                goal.standbyEpoch(),
+                leastRecorded(turn, goal));
+    }
+
+    /**
+     * Only etcd's record stops a primary that was replaced while it was away. So an etcd that has lost it may grant the key only to a primary that
+     * still runs, or on an assignment that is known to be current.
+     */
+    private static Epoch leastRecorded(Turn turn, Lead goal) {
+        if (goal.mayInitialize()
+                || turn.server.seen().isWritable()
+                || turn.server.assignment().isCurrent(turn.now)) {
+            return Epoch.NONE;
+        }
+        var isForgotten = turn.pledge
+                .stored()
+                .lastLeader()
+                .flatMap(LastLeader::unconfirmedFrom)
+                .isPresent();
+        return isForgotten ? goal.epoch() : Epoch.NONE.next();
     }
 
     /** Has other standbys recorded, unless a call is under way: whoever wants it asks again. */
@@ -294,7 +320,11 @@ final class LeaseKeeping {
             case Acquisition.StaleEpoch(var recorded) -> {
                 end(turn);
                 turn.holding = turn.holding.refused(
-                        "epoch %s is stale: epoch %s is recorded in etcd".formatted(turn.pledge.accepted(), recorded),
+                        recorded.isBefore(turn.pledge.accepted())
+                                ? "etcd has lost the record of epoch %s; waiting for an orchestrator to confirm it"
+                                        .formatted(turn.pledge.accepted())
+                                : "epoch %s is stale: epoch %s is recorded in etcd"
+                                        .formatted(turn.pledge.accepted(), recorded),
                         turn.in(STALE_RETRY));
             }
             case Acquisition.Unknown(var why, var lease) -> {
@@ -333,7 +363,7 @@ final class LeaseKeeping {
                         .filter(lease -> lease.epoch().equals(lead.epoch()))
                         .isPresent()
                 && !isBeingEnded(turn)) {
-            var first = claim(lead);
+            var first = claim(turn, lead);
             call(
                     turn,
                     new LeaseCall.Acquire(

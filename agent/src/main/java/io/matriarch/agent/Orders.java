@@ -22,6 +22,7 @@ final class Orders {
             turn.channels =
                     Stream.concat(turn.channels.stream(), Stream.of(channel)).toList();
         }
+        ServerNews.deciderConnected(turn);
         turn.watch.told().ifPresent(report -> turn.send(channel, new FromAgent.Reported(report)));
     }
 
@@ -118,6 +119,7 @@ final class Orders {
         if (turn.pledge.hold().isPresent() && !(assignment instanceof Assignment.Rest)) {
             ServerNews.changedByHand(turn);
         }
+        ServerNews.assigned(turn);
         PersistentState.accept(turn, assignment);
     }
 

@@ -278,6 +278,14 @@ final class ServerNews {
         });
     }
 
+    static void deciderConnected(Turn turn) {
+        turn.server = turn.server.with(d -> d.assignment = d.assignment.connected(turn.now));
+    }
+
+    static void assigned(Turn turn) {
+        turn.server = turn.server.with(d -> d.assignment = d.assignment.received(turn.now));
+    }
+
     static void storageChanged(Turn turn, StorageView next) {
         turn.server = turn.server.with(d -> d.storage = next);
     }

@@ -33,6 +33,7 @@ import java.util.function.Consumer;
  * @param gatheredNanos when it came to lead, or somebody last came to stream from it or left on whom it depends for whom it keeps WAL
  * @param affirmed whether etcd was told since it went down that this instance leads on, or did not answer
  * @param bidden whether the orchestrator has decided something else since it went down: that is its word on what follows a crash
+ * @param assignment whether the assignment is known to be current
  * @param resignsAt when a leader that serves nobody is to make room ({@link Resignation})
  * @param sinceNanos when it came up, or went down
  * @param appliedNanos when a standby was last seen to apply WAL, or to have none to apply
@@ -62,6 +63,7 @@ record ServerView(
         long gatheredNanos,
         boolean affirmed,
         boolean bidden,
+        AssignmentAge assignment,
         Optional<Long> resignsAt,
         long sinceNanos,
         long appliedNanos,
@@ -102,6 +104,7 @@ record ServerView(
                 now,
                 false,
                 false,
+                AssignmentAge.unknown(now),
                 Optional.empty(),
                 now,
                 now,
@@ -205,6 +208,7 @@ record ServerView(
         long gatheredNanos;
         boolean affirmed;
         boolean bidden;
+        AssignmentAge assignment;
         Optional<Long> resignsAt;
         long sinceNanos;
         long appliedNanos;
@@ -234,6 +238,7 @@ record ServerView(
             gatheredNanos = view.gatheredNanos;
             affirmed = view.affirmed;
             bidden = view.bidden;
+            assignment = view.assignment;
             resignsAt = view.resignsAt;
             sinceNanos = view.sinceNanos;
             appliedNanos = view.appliedNanos;
@@ -265,6 +270,7 @@ record ServerView(
                     gatheredNanos,
                     affirmed,
                     bidden,
+                    assignment,
                     resignsAt,
                     sinceNanos,
                     appliedNanos,

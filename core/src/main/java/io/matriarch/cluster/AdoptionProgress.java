@@ -231,7 +231,9 @@ final class AdoptionProgress {
         }
         return state.leader().isEmpty() && !state.isOutdated()
                 ? new Step.NotNeeded()
-                : new Step.Wait("no reachable instance has a data directory");
+                : new Step.Wait(
+                        "no reachable instance has a data directory; if the cluster was deleted, run `matriarch remove %s`"
+                                .formatted(state.name()));
     }
 
     private Step adopt(FoundCluster.Claim leader, boolean isForced) {

@@ -144,6 +144,7 @@ public final class Assignments {
                                                                 && f.restored().isEmpty()
                                                                 && f.shared().isEmpty()))
                                         .with(f.restored().map(_ -> f.operation()))
+                                        .replacing(Promotion.replacedEpoch(state, f))
                                 : isThoughtLost(f, id)
                                         ? follow(f.epoch(), f.to(), false).asThoughtLost()
                                         : follow(f.epoch(), f.to(), false).having(f.shared()));
@@ -217,9 +218,11 @@ public final class Assignments {
                 .at(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 
-    /** No promotion takes less than 2. */
+    /** No promotion takes less than 2. A leader whose promotion was not reported may still have to take the number that was spent on it. */
     private Optional<Timeline> leastTimeline() {
-        return TimelineNumbers.reserved(state).filter(timeline -> timeline.value() > 2);
+        return TimelineNumbers.reserved(state)
+                .or(() -> state.spentTimeline().filter(_ -> !state.isStandby()))
+                .filter(timeline -> timeline.value() > 2);
     }
 
     private Assignment.Follow follow(Epoch epoch, InstanceId leader, boolean ready) {

@@ -15,6 +15,7 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.TimelineNumbers;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.FailoverAbandoned;
@@ -105,7 +106,7 @@ final class ChangeProgress {
                     .afterRevocation(change, pledged, best.get())
                     .decidedOn(RecordedInputs.of(state, seen, Optional.empty())));
         }
-        if (pledged.isEnded(change.standbys()) && pledged.areAllThatAnswer()) {
+        if (pledged.hasOldStopped(change.standbys()) && pledged.areAllThatAnswer()) {
             return giveUp(
                     change, "%s is reachable again and no standby is eligible for promotion".formatted(change.from()));
         }
@@ -213,8 +214,13 @@ final class ChangeProgress {
             var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
             return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted));
         }
+        var again = Promotion.again(state, seen, change, now);
+        if (again.isPresent()) {
+            return Reaction.of(again.get());
+        }
         var back = replaced(change).filter(_ -> change.restored().isEmpty()).filter(leader -> isBack(leader, change));
         return revocationOverrun(change)
+                .or(() -> Promotion.overtaken(state, seen, change))
                 .or(() -> back.map("%s accepts writes again and has not received the new epoch"::formatted))
                 .or(() -> replaced(change)
                         .filter(leader -> hasLedOn(leader, change))
@@ -376,7 +382,7 @@ final class ChangeProgress {
     private Optional<Timeline> timelineUnder(LeadershipChange change, InstanceId candidate) {
         return leading(change, candidate)
                 .flatMap(report -> report.postgres().timeline())
-                .or(() -> hasLedUnheard(change, candidate) ? Optional.of(newestTimeline()) : Optional.empty());
+                .or(() -> hasLedUnheard(change, candidate) ? Optional.of(newestTimeline(candidate)) : Optional.empty());
     }
 
     /**
@@ -391,12 +397,20 @@ final class ChangeProgress {
                 && !now.isBefore(since.plus(timings.silence()));
     }
 
-    /** Where nobody has said that there is a later one, nobody has any WAL of it. */
-    private Timeline newestTimeline() {
+    /** Where nobody has said that there is a later one, nobody has any WAL of it. An earlier number that others report may be of an aborted promotion. */
+    private Timeline newestTimeline(InstanceId candidate) {
+        var reserved = TimelineNumbers.reserved(state);
         return Stream.concat(
                         state.leader().map(Leadership::timeline).stream(),
                         state.instances().keySet().stream()
-                                .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::timeline).stream()))
+                                .flatMap(id -> seen
+                                        .node(id)
+                                        .postgres()
+                                        .flatMap(PostgresReport::timeline)
+                                        .filter(own -> id.equals(candidate)
+                                                || reserved.filter(next -> own.compareTo(next) < 0)
+                                                        .isEmpty())
+                                        .stream()))
                 .max(Comparator.naturalOrder())
                 .orElse(new Timeline(1));
     }

@@ -126,7 +126,8 @@ final class InstanceRows {
                                                                 at -> AdoptionProgress.beforeBootstrap(state, seen, at))
                                                         .orElse("")
                                                 : "",
-                                        note(state, node).orElseGet(() -> calling(state, instance)))
+                                        note(state, node).orElseGet(() -> calling(state, instance)),
+                                        leads ? withoutData(state, node) : "")
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
@@ -136,6 +137,21 @@ final class InstanceRows {
                         .toList(),
                 Versions.running(node),
                 Versions.installed(node));
+    }
+
+    /** As after the restore of a journal from before a removal: the primary has no data, and no failover can choose a member that has never joined. */
+    private static String withoutData(ClusterState state, NodeView leader) {
+        var isStranded = !state.isStandby()
+                && state.standstill().isPresent()
+                && leader.word()
+                        .filter(report -> report.postgres().state() == PostgresReport.ServerState.ABSENT)
+                        .isPresent()
+                && state.instances().values().stream()
+                        .allMatch(other -> state.isLedBy(other.id()) || other.membership() == Membership.EXPECTED);
+        return isStranded
+                ? "no other member has joined: `matriarch remove %s`, then apply the inventory, to go on with the latest data that are left"
+                        .formatted(state.name())
+                : "";
     }
 
     /** By the record in etcd, because that is what a failover goes by. */

@@ -1,21 +1,28 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.CandidateRanking;
+import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.LeaderCondition;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.Leadership;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.PromotionStarted;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When a standby cluster comes to accept writes of its own: once it is declared without an upstream, and its leader is well. One that is
- * not is replaced first, as ever. Nothing but this event makes anybody there writable.
+ * When a standby cluster comes to accept writes of its own: once it is declared without an upstream. Nothing but this event makes a member
+ * writable. The standby leader is promoted if it is healthy. One that is unreachable may renew its lease for ever, so another member is
+ * promoted in its place; that needs no fencing, because a standby leader accepts no writes.
  */
 final class Promotion {
-
     private Promotion() {}
 
     static Optional<PromotionStarted> event(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
@@ -23,16 +30,70 @@ final class Promotion {
         if (!isWanted || state.change().isPresent() || seen.key() instanceof LeaderKey.Unknown) {
             return Optional.empty();
         }
+        return state.leader().flatMap(leader -> {
+            var isHealthy = seen.node(leader.instance()).isAttached()
+                    && LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now)
+                            instanceof LeaderCondition.Well;
+            return (isHealthy ? Optional.of(leader.instance()) : substitute(state, seen, leader.instance(), now))
+                    .map(chosen -> new PromotionStarted(
+                            ids.next(),
+                            seen.nextAfter(state.epoch()),
+                            chosen,
+                            state.upstream().orElseThrow(),
+                            "pg_upstream was removed from the inventory"
+                                    + (isHealthy ? "" : ", and %s is unreachable".formatted(leader.instance())),
+                            now));
+        });
+    }
+
+    /** The same operation goes on with another member, if the one that was to be promoted has become unreachable. */
+    static Optional<PromotionStarted> again(
+            ClusterState state, Observations seen, LeadershipChange.Failover change, Instant now) {
+        return change.upstream()
+                .flatMap(upstream -> substitute(state, seen, change.to(), now)
+                        .map(chosen -> new PromotionStarted(
+                                change.operation(),
+                                seen.nextAfter(state.epoch()),
+                                chosen,
+                                upstream,
+                                "%s is unreachable and has not been promoted".formatted(change.to()),
+                                now)));
+    }
+
+    /** The member with the most WAL, once {@code wanted} has been unreachable for long and while etcd shows that no promotion has begun. */
+    private static Optional<InstanceId> substitute(
+            ClusterState state, Observations seen, InstanceId wanted, Instant now) {
+        var timings = Timings.of(state.settings());
+        var leader = state.leader().orElseThrow();
+        var node = seen.node(wanted);
+        var isLost = !node.isAttached()
+                && !now.isBefore(node.contact().since().plus(timings.silence()))
+                && !now.isBefore(seen.startedAt().plus(timings.promotion()));
+        if (!isLost || state.paused() || seen.key() instanceof LeaderKey.Unknown || hasBegun(leader, seen)) {
+            return Optional.empty();
+        }
+        var bar = new CandidateRanking.Bar(
+                node.contact().since(), FailoverPolicy.lastKnownEnd(state, seen), Long.MAX_VALUE, false, false);
+        return CandidateRanking.of(state, leader, seen, bar).best().map(CandidateVerdict::instance);
+    }
+
+    private static boolean hasBegun(Leadership leader, Observations seen) {
+        return leader.epoch().isBefore(seen.recordedEpoch());
+    }
+
+    /** The standby leader's epoch, where {@code change} promotes another member in its place. */
+    static Optional<Epoch> replacedEpoch(ClusterState state, LeadershipChange.Failover change) {
         return state.leader()
-                .filter(leader -> seen.node(leader.instance()).isAttached()
-                        && LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now)
-                                instanceof LeaderCondition.Well)
-                .map(leader -> new PromotionStarted(
-                        ids.next(),
-                        seen.nextAfter(state.epoch()),
-                        leader.instance(),
-                        state.upstream().orElseThrow(),
-                        "pg_upstream was removed from the inventory",
-                        now));
+                .filter(leader ->
+                        change.upstream().isPresent() && !leader.instance().equals(change.to()))
+                .map(Leadership::epoch);
+    }
+
+    /** Why a substitute will never get the leader key. */
+    static Optional<String> overtaken(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+        return replacedEpoch(state, change)
+                .filter(standby -> standby.isBefore(seen.recordedEpoch())
+                        && seen.recordedEpoch().isBefore(change.epoch()))
+                .map(_ -> "the promotion of another member has begun in epoch " + seen.recordedEpoch());
     }
 }

@@ -17,7 +17,14 @@ final class LastResorts {
 
     /** The last one last. */
     static List<InstanceId> of(ClusterState state, Observations seen) {
-        var tried = triedInVain(state);
+        // The candidate of an aborted switchover is on no record, but may still hold the key.
+        var tried = Stream.concat(
+                        Confirmation.heir(state, seen)
+                                .filter(id -> !state.isLedBy(id)
+                                        && !triedInVain(state).contains(id))
+                                .stream(),
+                        triedInVain(state).stream())
+                .toList();
         var starved =
                 state.instances().keySet().stream().filter(id -> !tried.contains(id) && Room.isSpent(seen.node(id)));
         var damaged = state.instances().keySet().stream()

@@ -157,6 +157,17 @@ public final class PledgedStandbys {
                         .isPresent();
     }
 
+    /** The same, whether or not the journal knows the timeline on which its WAL ends. */
+    public boolean hasOldStopped(StandbyRecord standbys) {
+        var node = seen.node(old);
+        return hasPledged(node)
+                && trust.isEndOfWal(old)
+                && node.postgres().filter(PostgresReport::isStopped).isPresent()
+                && state.leader()
+                        .filter(leader -> leader.epoch().equals(standbys.epoch()))
+                        .isPresent();
+    }
+
     /** The best of those it counted that have all of its WAL. No other pledge is needed. */
     private Optional<InstanceId> complete(StandbyRecord standbys) {
         if (!isEnded(standbys)) {
@@ -252,7 +263,20 @@ public final class PledgedStandbys {
         if (state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isPresent()) {
             return Optional.of("is kept stopped by a major upgrade");
         }
-        return isStandby(seen.node(id)) ? trust.objection(id) : Optional.of("its PostgreSQL is not a standby");
+        return isStandby(seen.node(id)) || isStoppedPredecessor(id)
+                ? trust.objection(id)
+                : Optional.of("its PostgreSQL is not a standby");
+    }
+
+    /** Whether it is a stopped primary whose timeline a decision has ended. Any other may have been promoted by hand. */
+    private boolean isStoppedPredecessor(InstanceId id) {
+        return seen.node(id).postgres().filter(PostgresReport::isStopped).isPresent()
+                && position(seen.node(id))
+                        .flatMap(last -> state.givenUp()
+                                .flatMap(givenUp -> givenUp.from(last.timeline()))
+                                .filter(fork ->
+                                        !fork.equals(Lsn.ZERO) && last.lsn().isAtLeast(fork)))
+                        .isPresent();
     }
 
     /** One that is stopped is started as a standby of nobody first. */

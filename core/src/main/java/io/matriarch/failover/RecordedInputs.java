@@ -62,7 +62,8 @@ public final class RecordedInputs {
                         seen,
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
                 Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
-                SyncPolicy.of(state.settings()).nodeCount());
+                SyncPolicy.of(state.settings()).nodeCount(),
+                state.givenUp().filter(_ -> state.change().isPresent()));
     }
 
     private static InstanceState withoutSettings(InstanceState instance) {
@@ -106,6 +107,17 @@ public final class RecordedInputs {
                 Optional.empty(),
                 inputs.standbys(),
                 Optional.empty(),
-                inputs.upstream());
+                inputs.upstream(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                inputs.givenUp(),
+                Optional.empty());
     }
 }

@@ -92,8 +92,20 @@ public interface LeaderLease extends AutoCloseable {
      * @param revokedAt the revision of the record of the old leader's standbys that the pledges were counted against
      * @param held the epoch of which enough of {@code standbys} have every acknowledged write already, if that is known
      * @param again the claimant has held the key in this epoch, so a key of an earlier epoch is one that a backup of etcd has brought back
+     * @param standbyEpoch the epoch of a standby leader, from which the key may be taken; it may then not be taken after any later leader
+     * @param leastRecorded etcd has had this epoch on record, so a lower one shows that it has lost its data and cannot refuse a stale claim
      */
-    record Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held, boolean again) {
+    record Claim(
+            Optional<StandbySet> standbys,
+            Optional<Long> revokedAt,
+            Optional<Epoch> held,
+            boolean again,
+            Optional<Epoch> standbyEpoch,
+            Epoch leastRecorded) {
+        /** One that replaces no standby leader, and that an empty etcd may grant. */
+        public Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held, boolean again) {
+            this(standbys, revokedAt, held, again, Optional.empty(), Epoch.NONE);
+        }
 
         /** For an epoch that etcd has not forgotten. */
         public Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held) {

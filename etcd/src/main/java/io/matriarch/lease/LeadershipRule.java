@@ -50,11 +50,23 @@ final class LeadershipRule {
         return holderAmong(seen, self);
     }
 
-    /** As above; a claimant that has held the key in {@code epoch} also takes it from any earlier epoch. */
+    /** As above; a claimant that has held the key in {@code epoch} also takes it from any earlier epoch, and one that replaces a standby leader from that. */
     static Verdict mayTake(LeaderSnapshot seen, String self, Epoch epoch, LeaderLease.Claim claim) {
-        return claim.again() && isBefore(seen, epoch)
-                ? new Verdict.MayTake()
-                : mayTake(seen, self, epoch, claim.revokedAt());
+        if (isBefore(seen, claim.leastRecorded())) {
+            return new Verdict.MayNot(new LeaderLease.Acquisition.StaleEpoch(
+                    seen.recorded().orElseThrow().epoch()));
+        }
+        if (isBefore(seen, epoch) && claim.again()) {
+            return new Verdict.MayTake();
+        }
+        if (isBefore(seen, epoch) && claim.standbyEpoch().isPresent()) {
+            // A standby leader's key permits no write. Who has acquired it since may have been promoted.
+            var last = seen.recorded().orElseThrow();
+            return claim.standbyEpoch().get().isBefore(last.epoch())
+                    ? new Verdict.MayNot(new LeaderLease.Acquisition.HeldBy(last.takenBy()))
+                    : new Verdict.MayTake();
+        }
+        return mayTake(seen, self, epoch, claim.revokedAt());
     }
 
     private static boolean isBefore(LeaderSnapshot seen, Epoch epoch) {

@@ -85,7 +85,7 @@ public final class LeaseProtocol {
                 ? Optional.<StandbyRecord>empty()
                 : claim.standbys()
                         .map(set -> record(
-                                latest(seen)
+                                inherited(seen)
                                         .or(() -> seen.recorded()
                                                 .map(last -> StandbyRecord.settled(last.epoch(), StandbySet.NONE))),
                                 lease.epoch(),
@@ -123,11 +123,20 @@ public final class LeaseProtocol {
     }
 
     /** What is recorded for the last epoch; an older record says nothing about what was acknowledged since. */
-    private static Optional<StandbyRecord> latest(LeaderSnapshot seen) {
-        var recorded = seen.recorded().map(EpochRecord::epoch);
-        return seen.storedStandbys()
-                .map(StoredStandbys::record)
-                .filter(record -> recorded.filter(record.epoch()::equals).isPresent());
+    private Optional<StandbyRecord> inherited(LeaderSnapshot seen) {
+        return seen.recorded()
+                .flatMap(last -> seen.storedStandbys()
+                        .map(StoredStandbys::record)
+                        .filter(record -> record.epoch().equals(last.epoch()))
+                        .map(record -> leftBy(last.takenBy(), record)));
+    }
+
+    private StandbyRecord leftBy(String primary, StandbyRecord record) {
+        try {
+            return record.leftBy(InstanceId.parse(primary), InstanceId.parse(self));
+        } catch (IllegalArgumentException writtenByHand) {
+            return record;
+        }
     }
 
     private LeaseStep<Acquisition> takeAgain(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {

@@ -157,6 +157,33 @@ class LeadershipRuleTest {
                 .isInstanceOf(Verdict.MayNot.class);
     }
 
+    @Test
+    void theKeyMayBeTakenFromAStandbyLeaderButNotAfterAnotherPromotionHasBegun() {
+        var claim = claim(Optional.of(new Epoch(5)), Epoch.NONE);
+
+        assertThat(LeadershipRule.mayTake(ledBy("pg-test-2", 1, "5 pg-test-2"), "pg-test-1", new Epoch(7), claim))
+                .isEqualTo(new Verdict.MayTake());
+        assertThat(LeadershipRule.mayTake(nobodyLeadsAfter("6 pg-test-2"), "pg-test-1", new Epoch(7), claim))
+                .isEqualTo(new Verdict.MayNot(new Acquisition.HeldBy("pg-test-2")));
+    }
+
+    @Test
+    void anEtcdThatHasLostAnEpochGrantsNothing() {
+        var claim = claim(Optional.empty(), new Epoch(5));
+
+        assertThat(LeadershipRule.mayTake(nobodyLeads(), "pg-test-1", new Epoch(5), claim))
+                .isEqualTo(new Verdict.MayNot(new Acquisition.StaleEpoch(Epoch.NONE)));
+        assertThat(LeadershipRule.mayTake(nobodyLeadsAfter("4 pg-test-2"), "pg-test-1", new Epoch(5), claim))
+                .isEqualTo(new Verdict.MayNot(new Acquisition.StaleEpoch(new Epoch(4))));
+        assertThat(LeadershipRule.mayTake(nobodyLeadsAfter("5 pg-test-1"), "pg-test-1", new Epoch(5), claim))
+                .isEqualTo(new Verdict.MayTake());
+    }
+
+    private static LeaderLease.Claim claim(Optional<Epoch> standbyEpoch, Epoch leastRecorded) {
+        return new LeaderLease.Claim(
+                Optional.empty(), Optional.empty(), Optional.empty(), false, standbyEpoch, leastRecorded);
+    }
+
     private static Verdict mayTake(LeaderSnapshot seen, long epoch) {
         return mayTake(seen, epoch, Optional.empty());
     }

@@ -88,7 +88,7 @@ final class Crew {
     @SuppressWarnings(
             "ReferenceEquality") // an equal state that is another object is looked at again, which does no harm
     void direct(ClusterState state, Observations seen, Instant now) {
-        if (state != directed) {
+        if (state != directed || isOvertaken(state, seen)) {
             connect(state);
             if (!ChangeProgress.mayBeTold(state, seen, now)) {
                 return;
@@ -226,12 +226,23 @@ final class Crew {
         if (wanted.isEmpty() || fencing.contains(id) || !Handover.supervises(state, id)) {
             return true;
         }
+        if (wanted.get() instanceof Assignment.Lead && isOvertaken(state, seen)) {
+            if (assignments.remove(id) != null) {
+                tell(id, new NodeSupervisor.Withdraw());
+            }
+            return false;
+        }
         var before = Optional.ofNullable(assignments.get(id));
         var next = Relays.asSoonAsTheyFollow(state, wanted.get(), before, seen);
         if (!next.equals(assignments.put(id, next))) {
             tell(id, new NodeSupervisor.Assign(next));
         }
         return next.equals(wanted.get());
+    }
+
+    /** Then this journal's primary has been replaced, and an etcd that has lost its data would not stop it. */
+    private static boolean isOvertaken(ClusterState state, Observations seen) {
+        return state.epoch().isBefore(JournalGap.highestEpoch(state, seen));
     }
 
     /** Depends on what was seen, too. */

@@ -161,7 +161,8 @@ public record Overrides(
                 inputs.request(),
                 inputs.observed(),
                 Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))),
-                inputs.syncNodeCount());
+                inputs.syncNodeCount(),
+                inputs.givenUp());
     }
 
     private InstanceState tagged(InstanceState instance) {

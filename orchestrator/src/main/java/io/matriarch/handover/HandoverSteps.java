@@ -134,7 +134,7 @@ public final class HandoverSteps implements HandoverWork {
             }
             case PREPARE -> prepare(state);
             case DROP_SLOTS -> dropFormerSlots(state);
-            case UNDO -> undo(all);
+            case UNDO -> undo(state, all);
             case STOP_AGENTS -> {
                 return stopAgents(state, handover);
             }
@@ -207,9 +207,16 @@ public final class HandoverSteps implements HandoverWork {
         hosts.each(answering, host -> hosts.run(host, "drop-former-slots"));
     }
 
-    /** Patroni's pause is in its DCS, so any host can end it. */
-    private void undo(List<NodeProfile> all) {
+    /** Patroni's pause is in its DCS, so any host can end it. A primary that is cut off does not hear of that, and would not stop. */
+    private void undo(ClusterState state, List<NodeProfile> all) {
         var answering = hosts.succeeding(all, "undo-prepare");
+        if (isFromPatroni(state)
+                && state.settings().inside().upstream().isEmpty()
+                && answering.size() < all.size()
+                && hosts.succeeding(answering, "is-standby").containsAll(answering)) {
+            throw new HandoverFailure(
+                    List.of("the primary is unreachable, and Patroni could promote a second one if it were resumed"));
+        }
         hosts.onAny(answering.isEmpty() ? all : answering, "undo-pause");
     }
 

@@ -59,6 +59,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
     /** Be this from now on; replaces what was assigned before, and is sent again after each attachment. */
     public record Assign(Assignment assignment) implements Command {}
 
+    /** Send the last assignment no more. The agent keeps it. */
+    public record Withdraw() implements Command {}
+
     /** Do this once; sent again after each attachment until a report has its outcome. */
     public record Perform(OperationId operation, Epoch epoch, ToAgent.Work work, Optional<Restoration> restoration)
             implements Command {
@@ -241,6 +244,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeSupervisor.Comman
                 assignment = Optional.of(wanted);
                 sendWhenAttached(new ToAgent.Assign(wanted));
             }
+            case Withdraw() -> assignment = Optional.empty();
             case Perform perform -> {
                 works.put(perform.operation(), perform);
                 sendWhenAttached(toAgent(perform));

@@ -164,7 +164,7 @@ public final class EventSentences {
                 "synchronous standbys of epoch %s set to %s: %s".formatted(e.epoch(), e.standbys(), e.reason());
             case FailoverStarted e -> started(e);
             case PromotionStarted e ->
-                "promoting standby leader %s, epoch %s, and detaching it from upstream %s: %s"
+                "promoting standby %s, epoch %s, and detaching it from upstream %s: %s"
                         .formatted(e.leader(), e.epoch(), e.from(), e.reason());
             case FailoverCompleted e ->
                 "failover completed: %s is the leader, epoch %s, timeline %s; %s"

@@ -44,6 +44,7 @@ public sealed interface Assignment {
      * @param timeline the least timeline number that a promotion may take; absent where any will do
      * @param history what it had as primary before, so that an older copy of the data directory is not started; and what was given up
      * @param site the direction of its pair, which the configuration may bring only later
+     * @param standbyEpoch the epoch of a standby leader that it replaces. It then takes the key from that leader, and from no later one
      */
     record Lead(
             Epoch epoch,
@@ -55,8 +56,35 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> timeline,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecordedHistory> history,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteRecord> site)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteRecord> site,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> standbyEpoch)
             implements Assignment {
+
+        /** One that replaces no standby leader. */
+        public Lead(
+                Epoch epoch,
+                boolean mayInitialize,
+                Optional<SystemIdentifier> system,
+                Optional<Lsn> notBefore,
+                Optional<Quorum> quorum,
+                Optional<OperationId> restored,
+                Optional<UpstreamSpec> upstream,
+                Optional<Timeline> timeline,
+                Optional<RecordedHistory> history,
+                Optional<SiteRecord> site) {
+            this(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    history,
+                    site,
+                    Optional.empty());
+        }
 
         /** Without a recorded history. */
         public Lead(
@@ -111,19 +139,65 @@ public sealed interface Assignment {
         /** The same with data that was restored. */
         public Lead with(Optional<OperationId> restore) {
             return new Lead(
-                    epoch, mayInitialize, system, notBefore, quorum, restore, upstream, timeline, history, site);
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restore,
+                    upstream,
+                    timeline,
+                    history,
+                    site,
+                    standbyEpoch);
         }
 
         /** The same for a primary whose promotion is in the journal. */
         public Lead continuing(Optional<RecordedHistory> recorded) {
             return new Lead(
-                    epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, recorded, site);
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    recorded,
+                    site,
+                    standbyEpoch);
         }
 
         /** The same in one of two sites. */
         public Lead at(Optional<SiteRecord> record) {
             return new Lead(
-                    epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, history, record);
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    history,
+                    record,
+                    standbyEpoch);
+        }
+
+        /** The same in place of the standby leader of that epoch. */
+        public Lead replacing(Optional<Epoch> standbyLeader) {
+            return new Lead(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    history,
+                    site,
+                    standbyLeader);
         }
     }
 

@@ -313,7 +313,7 @@ final class Evolution {
                 new LeadershipChange.Failover(
                         e.operation(),
                         e.epoch(),
-                        Optional.of(e.leader()),
+                        state.leader().map(Leadership::instance),
                         e.leader(),
                         e.at(),
                         e.at(),
@@ -322,7 +322,8 @@ final class Evolution {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.of(e.from())));
     }
 
     private static ClusterState onSiteRoleChanged(ClusterState state, SiteRoleChanged e) {

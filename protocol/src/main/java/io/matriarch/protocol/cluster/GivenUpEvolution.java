@@ -133,7 +133,8 @@ record GivenUpEvolution(ClusterState before, ClusterEvent event, ClusterState ne
         var leader = next.leader().get();
         var hasNewTimeline = !before.leader().map(Leadership::timeline).equals(Optional.of(leader.timeline()));
         // Until its promotion is reported, the journal names the predecessor's timeline as that of a new primary.
-        var goesOn = hasChangeEnded() && before.isLedBy(leader.instance()) && !awaitsPromotion(known);
+        var wasFencing = before.change().orElse(null) instanceof LeadershipChange.Revocation;
+        var goesOn = hasChangeEnded() && !wasFencing && before.isLedBy(leader.instance()) && !awaitsPromotion(known);
         return hasNewTimeline || goesOn || event instanceof ClusterAdopted ? known.writing(leader.timeline()) : known;
     }
 

@@ -9,6 +9,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -88,6 +89,7 @@ public sealed interface LeadershipChange {
      * @param shared what WAL {@code to} has from {@code from}, where that is certain
      * @param received what it had said that it has, when it was chosen
      * @param affirmedAt the revision of etcd's store at which {@code from} had last said that it leads on, by what was known then
+     * @param upstream set where this promotes a standby cluster: the server that it has followed
      */
     record Failover(
             OperationId operation,
@@ -101,8 +103,39 @@ public sealed interface LeadershipChange {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restored,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> received,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> affirmedAt)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> affirmedAt,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream)
             implements LeadershipChange {
+        /** One that promotes no standby cluster. */
+        public Failover(
+                OperationId operation,
+                Epoch epoch,
+                Optional<InstanceId> from,
+                InstanceId to,
+                Instant failedAt,
+                Instant suspectedAt,
+                Instant startedAt,
+                Optional<Long> revokedAt,
+                Optional<Restoration> restored,
+                Optional<SharedWal> shared,
+                Optional<Lsn> received,
+                Optional<Long> affirmedAt) {
+            this(
+                    operation,
+                    epoch,
+                    from,
+                    to,
+                    failedAt,
+                    suspectedAt,
+                    startedAt,
+                    revokedAt,
+                    restored,
+                    shared,
+                    received,
+                    affirmedAt,
+                    Optional.empty());
+        }
+
         @Override
         public Optional<Lsn> inherited() {
             return received;

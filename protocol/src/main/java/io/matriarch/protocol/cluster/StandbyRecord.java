@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Whose acknowledgements the leader of an epoch may count, as it stands in etcd. Changed there before the leader's PostgreSQL
@@ -35,6 +36,8 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
     public StandbyRecord towards(StandbySet next, InstanceId leader) {
         var before = new ArrayList<>(inForce());
         var all = new ArrayList<>(before);
+        // A set that lists the leader is a predecessor's, and its PostgreSQL has never used it.
+        all.removeIf(set -> set.standbys().contains(leader));
         all.add(next);
         if (all.stream().noneMatch(StandbySet::isEmpty)) {
             before.add(StandbySet.leastOf(all, leader));
@@ -55,6 +58,20 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
                 epoch,
                 set,
                 sets.stream().filter(earlier -> !earlier.equals(set)).distinct().toList());
+    }
+
+    /**
+     * This record as {@code successor} inherits it from {@code primary}, which wrote it. A primary has every commit that it has acknowledged, so it
+     * can stand in for a successor that is lost with the only other copy (L6 of docs/quorum.md).
+     */
+    public StandbyRecord leftBy(InstanceId primary, InstanceId successor) {
+        UnaryOperator<StandbySet> widened = set -> set.standbys().contains(successor) ? set.withPrimary(primary) : set;
+        return primary.equals(successor)
+                ? this
+                : new StandbyRecord(
+                        epoch,
+                        widened.apply(current),
+                        former.stream().map(widened).toList());
     }
 
     /** The way is behind it. */

@@ -47,6 +47,12 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
         return new StandbySet(least, all);
     }
 
+    /** A commit that k of these standbys have acknowledged is on k+1 servers, counting {@code primary}. */
+    StandbySet withPrimary(InstanceId primary) {
+        var servers = new TreeSet<>(standbys);
+        return servers.add(primary) ? new StandbySet(acknowledgements + 1, servers) : this;
+    }
+
     @JsonIgnore
     public boolean isEmpty() {
         return standbys.isEmpty();

@@ -9,6 +9,7 @@ import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.internal.discard.GivenUp;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param request set where an operator asked for the change
  * @param zones absent where zones have no effect
  * @param syncNodeCount {@code pg_sync_node_count}, where it is declared
+ * @param givenUp the WAL that earlier decisions have given up; recorded only with {@code change}
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DecisionInputs(
@@ -42,10 +44,47 @@ public record DecisionInputs(
         Optional<Request> request,
         Observed observed,
         Optional<ZonePolicy> zones,
-        Optional<Integer> syncNodeCount) {
+        Optional<Integer> syncNodeCount,
+        Optional<GivenUp> givenUp) {
 
     public DecisionInputs {
         instances = List.copyOf(instances);
+    }
+
+    /** Without WAL that was given up. */
+    public DecisionInputs(
+            Duration rto,
+            long rpoBytes,
+            Epoch epoch,
+            Leadership leader,
+            List<InstanceState> instances,
+            StandbySet standbys,
+            boolean paused,
+            Optional<SystemIdentifier> system,
+            Optional<UpstreamSpec> upstream,
+            Optional<Suspicion> suspicion,
+            Optional<LeadershipChange> change,
+            Optional<Request> request,
+            Observed observed,
+            Optional<ZonePolicy> zones,
+            Optional<Integer> syncNodeCount) {
+        this(
+                rto,
+                rpoBytes,
+                epoch,
+                leader,
+                instances,
+                standbys,
+                paused,
+                system,
+                upstream,
+                suspicion,
+                change,
+                request,
+                observed,
+                zones,
+                syncNodeCount,
+                Optional.empty());
     }
 
     /** Without a node count. */

@@ -31,6 +31,20 @@ class StandbyRecordTest {
     }
 
     @Test
+    void theOldPrimaryStandsInForASuccessorThatIsLost() {
+        var successor = CLUSTER.instance(2);
+        var left = StandbyRecord.settled(FIRST, set(2)).leftBy(LEADER, successor);
+        var record = StandbyRecord.succeeding(Optional.of(left), SECOND, set(3));
+
+        assertThat(record.isRevokedBy(ids(3))).isFalse();
+        assertThat(record.isRevokedBy(ids(1))).isFalse();
+        assertThat(record.isRevokedBy(ids(1, 3))).isTrue();
+        assertThat(record.towards(THREE_AND_FOUR, successor).inForce())
+                .as("the successor's PostgreSQL never counts the old primary")
+                .containsExactly(left.current(), set(3), THREE_AND_FOUR);
+    }
+
+    @Test
     void whoTurnsBackHalfWayHasBothSetsInForceStill() {
         var back = StandbyRecord.settled(FIRST, TWO_AND_THREE)
                 .towards(THREE_AND_FOUR, LEADER)

@@ -5,12 +5,14 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EpochRecorded;
 import io.matriarch.simulator.history.Happening.StandbysRecorded;
 import io.matriarch.simulator.history.Happening.Told;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,8 @@ final class DebtsAreInherited implements Checker {
     private @Nullable StandbyRecord record;
     private Epoch recorded = Epoch.NONE;
     private Epoch before = Epoch.NONE;
+    private String leads = "";
+    private String ledBefore = "";
 
     DebtsAreInherited(Verdicts verdicts) {
         this.verdicts = verdicts;
@@ -36,7 +40,9 @@ final class DebtsAreInherited implements Checker {
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Told(var _, var _, ToAgent.Assign(Assignment.Lead lead))) {
             lead.quorum().flatMap(Assignment.Quorum::held).ifPresent(epoch -> settled.put(lead.epoch(), epoch));
-        } else if (happening instanceof EpochRecorded(var epoch, var _, var _) && !epoch.equals(recorded)) {
+        } else if (happening instanceof EpochRecorded(var epoch, var by, var _) && !epoch.equals(recorded)) {
+            ledBefore = leads;
+            leads = by;
             before = recorded;
             recorded = epoch;
         } else if (happening instanceof StandbysRecorded(var next, var _)) {
@@ -53,12 +59,18 @@ final class DebtsAreInherited implements Checker {
         var kept = next.inForce();
         if (!last.epoch().equals(settled.get(next.epoch()))
                 && !kept.contains(StandbySet.NONE)
-                && !kept.containsAll(last.inForce())) {
+                && !last.inForce().stream().allMatch(set -> kept.contains(set) || kept.contains(withPrimary(set)))) {
             verdicts.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
                     "epoch %s starts with synchronous standbys %s, which are not known to have every commit acknowledged in epoch %s by %s"
                             .formatted(next.epoch(), kept, last.epoch(), last.inForce()));
         }
+    }
+
+    /** The last primary has each of its commits too. */
+    private StandbySet withPrimary(StandbySet set) {
+        var servers = new TreeSet<>(set.standbys());
+        return servers.add(InstanceId.parse(ledBefore)) ? new StandbySet(set.acknowledgements() + 1, servers) : set;
     }
 }

@@ -20,7 +20,6 @@ public enum Exemption {
             Kind.DESIGN_LIMIT,
             "the leader key was deleted manually while its lease was valid",
             "somebody had deleted the leader key, and its lease went on"),
-    ETCD_EMPTIED(Kind.DESIGN_LIMIT, "a replaced primary returned to an emptied etcd"),
     PROMOTED_BY_HAND(Kind.DESIGN_LIMIT, "the instance was promoted manually", "somebody had promoted it by hand"),
     MACHINE_PAUSED(Kind.DESIGN_LIMIT, "machine stalled past its lease"),
     CLOCK_TOO_SLOW(Kind.DESIGN_LIMIT, "clock slower than the margin covers"),
@@ -34,7 +33,8 @@ public enum Exemption {
     OPERATOR_DISCARDED_WRITES(Kind.DESIGN_LIMIT, "an operator asked for a rollback, a restore or a forced exit"),
     PRIMARY_WITHOUT_LEASE(Kind.DESIGN_LIMIT, "an adoption or a release lost a primary that no lease fenced"),
     ONLY_COPY_LOST(Kind.DESIGN_LIMIT, "a rollback lost its fallback before the other members were cloned"),
-    NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback");
+    NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback"),
+    HANDS_OFF(Kind.DESIGN_LIMIT, "the synchronous set does not change during pause --hands-off");
 
     /** Whether a change of the product could remove it. */
     public enum Kind {

@@ -153,7 +153,7 @@ final class Scene {
         if (journal == null && event instanceof ClusterRegistered registered) {
             journal = ClusterState.unknown(registered.cluster());
             outside = registered.settings().inside().upstream();
-        } else if (event instanceof PromotionStarted promotion) {
+        } else if (event instanceof PromotionStarted promotion && outside.isPresent()) {
             outside = Optional.empty();
             promotedIn = promotion.epoch();
         }

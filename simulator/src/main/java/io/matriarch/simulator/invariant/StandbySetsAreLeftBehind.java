@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant;
 
 import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
@@ -81,6 +82,10 @@ final class StandbySetsAreLeftBehind implements Checker {
         if (leader.filter(scene::isSupervised).isEmpty()
                 || scene.isFailoverSuspended()
                 || !record.epoch().equals(scene.keyEpoch())) {
+            return;
+        }
+        if (scene.journal().flatMap(ClusterState::handsOff).isPresent()) {
+            verdicts.excused(Invariant.NO_OPERATION_STUCK, Exemption.HANDS_OFF.reason());
             return;
         }
         if (!record.isSettled()

@@ -169,9 +169,9 @@ final class WhoCanLeadLeads implements Checker {
     static boolean holdsUp(Scene scene, Trouble trouble) {
         return switch (trouble.fault()) {
 
-            // It leads a standby cluster, and nobody can tell it to accept writes.
+            // It leads a standby cluster, and nobody can tell it of another upstream.
             case Fault.CutFromOrchestrators _ ->
-                (scene.outside().isPresent() || scene.keyEpoch().isBefore(scene.promotedIn()))
+                scene.outside().isPresent()
                         && scene.holder().filter(trouble::hits).isPresent();
             case Fault.EtcdFrozen _,
                     Fault.EtcdQuorumLost _,

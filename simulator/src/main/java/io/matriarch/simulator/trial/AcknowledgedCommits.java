@@ -3,7 +3,6 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverAbandoned;
@@ -17,7 +16,6 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
-import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.world.node.Node;
@@ -25,10 +23,8 @@ import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -79,14 +75,6 @@ final class AcknowledgedCommits {
     /** Primaries that a decision has replaced; what they still acknowledge is given up too. */
     private final Set<InstanceId> replaced = new TreeSet<>();
 
-    /** Members that have not streamed since they were primaries, the latest last. */
-    private final SequencedSet<InstanceId> served = new LinkedHashSet<>();
-
-    /** Those of them that have a successor, and that an emptied etcd no longer fences; until a decision chooses them. */
-    private final Set<InstanceId> unfenced = new TreeSet<>();
-
-    private int exemptions;
-
     /** The candidate that has yet to be promoted. */
     private final Map<ClusterName, InstanceId> awaited = new TreeMap<>();
 
@@ -117,11 +105,6 @@ final class AcknowledgedCommits {
         return commits;
     }
 
-    /** How often a replaced primary has served again because etcd was emptied. */
-    int exemptions() {
-        return exemptions;
-    }
-
     private void on(World site, Happening happening) {
         switch (happening) {
             case Happening.WriteAcknowledged write -> acknowledged(site, write);
@@ -132,23 +115,12 @@ final class AcknowledgedCommits {
                     replaced.remove(became.instance());
                 }
                 newPrimaries.add(became.instance());
-                if (!unfenced.contains(became.instance())) {
-                    served.addLast(became.instance());
-                }
             }
-            case Happening.FaultBegan began
-            when began.fault().fault() instanceof Fault.KeysDeleted ->
-                served.reversed().stream()
-                        .filter(site.nodes.keySet()::contains)
-                        .skip(1)
-                        .forEach(unfenced::add);
             case Happening.StreamingBegan began -> {
                 replaced.remove(began.instance());
-                served.remove(began.instance());
                 if (site.nodes.containsKey(began.upstream())) {
                     missedPromotion.remove(began.instance());
                 }
-                unfenced.remove(began.instance());
             }
             case Happening.EventPersisted persisted -> onEvent(site, persisted.event());
             case Happening.AgentDecided decided -> decided.entry().events().forEach(event -> onEvent(site, event));
@@ -164,17 +136,10 @@ final class AcknowledgedCommits {
 
     private void acknowledged(World site, Happening.WriteAcknowledged write) {
         var primary = site.node(write.by());
-        var isUnfenced = unfenced.contains(write.by()) && !replaced.contains(write.by());
         if (newPrimaries.remove(write.by())) {
-            if (isUnfenced) {
-                exemptions++;
-            } else {
-                judgePrimary(site, primary);
-            }
+            judgePrimary(site, primary);
         }
         var commit = new Commit(site, write.by(), primary.postgres().readersOf(write.end()));
-        // The real primary cannot have it, but it must not vanish.
-        commit.excused = isUnfenced;
         commits.add(commit);
         if (replaced.contains(write.by())) {
             giveUp(commit);
@@ -186,7 +151,6 @@ final class AcknowledgedCommits {
             case FailoverStarted started
             when decisions.add(started.to() + " " + started.at()) -> onFailover(site, started);
             case ClusterAdopted adopted -> {
-                unfenced.remove(adopted.leader());
                 if (isForced(adopted.evidence())) {
                     commits.forEach(commit ->
                             commit.leftOut |= commit.site == site && !commit.isOn(site.node(adopted.leader())));
@@ -195,7 +159,6 @@ final class AcknowledgedCommits {
             case SiteRoleChanged changed
             when changed.record().role() == SiteRole.WRITABLE ->
                 site.state().leader().ifPresent(leader -> giveUpLeftOut(site, site.node(leader.instance())));
-            case BootstrapStarted started -> unfenced.remove(started.leader());
             case PromotionStarted started ->
                 site.all().stream()
                         .filter(node -> !node.instance().equals(started.leader())
@@ -225,7 +188,6 @@ final class AcknowledgedCommits {
         var mayLose = site.bounds.rpoBytes() > 0 || isForced(started.evidence());
         giveUpLeftOut(site, to);
         candidates.add(started.to());
-        unfenced.remove(started.to());
         replaced.remove(started.to());
         awaited.put(site.spec.name(), started.to());
         if (started.restored().isPresent()) {

@@ -12,7 +12,6 @@ import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
@@ -95,16 +94,6 @@ final class CarelessTrial {
             violated(Invariant.NO_FLAPPING, "livelock: " + endless.getMessage());
         }
         sites.history.note(new Happening.TrialEnded());
-        var counts = new TreeMap<>(coverage.counts());
-        if (commits.exemptions() > 0) {
-            counts.put(
-                    "%s%d %s"
-                            .formatted(
-                                    TrialResult.EXCUSED,
-                                    Invariant.LOSS_WITHIN_RPO.number(),
-                                    Exemption.ETCD_EMPTIED.reason()),
-                    commits.exemptions());
-        }
         return new TrialResult(
                 chance.seed(),
                 plan,
@@ -114,7 +103,7 @@ final class CarelessTrial {
                 sites.history.digest(),
                 sites.history.length(),
                 now(),
-                counts);
+                coverage.counts());
     }
 
     private void on(World site, long at, Happening happening) {

@@ -44,6 +44,13 @@ class FailoverRegressionsTest {
         assertThat(run.events(RevocationAbandoned.class)).hasSizeLessThanOrEqualTo(1);
     }
 
+    /** The host is away for 50 s or more. */
+    @ParameterizedTest
+    @ValueSource(strings = {"host-lost-during-promotion", "standby-leader-unreachable"})
+    void writesDoNotWaitForAHostThatIsLostDuringAPromotion(String plan) {
+        assertThat(run(plan).longestOutageSeconds()).isBetween(1L, 15L);
+    }
+
     private static PlanRun run(String name) {
         var run = PlanRun.of(Corpus.named(name).orElseThrow());
         assertThat(run.result().violations()).isEmpty();

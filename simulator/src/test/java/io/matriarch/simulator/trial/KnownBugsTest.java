@@ -17,16 +17,6 @@ class KnownBugsTest {
     private static final Path DOCS = Path.of("..", "docs");
 
     @Test
-    void writesWaitForAHostThatIsLostDuringItsPromotion() throws IOException {
-        var run = run("host-lost-during-promotion");
-
-        assertThat(run.events(FailoverRefused.class))
-                .extracting(FailoverRefused::code)
-                .contains("too-few-pledges");
-        assertThat(run.longestOutageSeconds()).isGreaterThanOrEqualTo(50);
-    }
-
-    @Test
     void writesWaitForTwoCrashRecoveries() throws IOException {
         assertThat(run("two-recoveries").longestOutageSeconds()).isGreaterThanOrEqualTo(2 * 15);
     }
@@ -45,11 +35,6 @@ class KnownBugsTest {
         assertThat(run("discarded-wal-counts-as-lag").events(FailoverRefused.class))
                 .anySatisfy(refused ->
                         assertThat(refused.reason()).contains("pg-sim-3: replication lag", "exceeds pg_rpo"));
-    }
-
-    @Test
-    void thePromotionOfAStandbyClusterWaitsForItsUnreachableLeader() throws IOException {
-        assertThat(run("standby-leader-unreachable").longestOutageSeconds()).isGreaterThanOrEqualTo(50);
     }
 
     private static PlanRun run(String name) throws IOException {
