@@ -3,6 +3,7 @@ import axe from "axe-core";
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Browser, chromium, type Page } from "playwright-core";
 import type { Cluster, HistoryLine, State, Token } from "../../main/web/api/types";
 import { type Demo, startDemo } from "./demo";
@@ -55,10 +56,28 @@ const drawn = (instance: string, as: string) => page.getByRole("img", { name: `$
 const healthy = () => page.getByRole("status").getByText("healthy").waitFor();
 const leader = async () => (await demo.api<Cluster>(CLUSTER)).leader ?? "";
 
+const events = async (...types: string[]) =>
+  (await demo.api<HistoryLine[]>(`${CLUSTER}/history`)).filter((line) => types.includes(line.type));
+
+/** The last one of that type. */
 async function event(type: string): Promise<HistoryLine> {
-  const found = (await demo.api<HistoryLine[]>(`${CLUSTER}/history`)).find((line) => line.type === type);
+  const found = (await events(type)).at(-1);
   assert.ok(found, `no event ${type}`);
   return found;
+}
+
+/** A primary that dies with WAL which no standby has is rightly restarted in place, and has to be killed again. */
+async function provokeFailover() {
+  const deadline = Date.now() + 2 * TIMEOUT_MS;
+  while ((await events("failover-started")).length === 0) {
+    const recoveries = (await events("leader-recovered")).length;
+    await healthy();
+    await demo.killFirstPrimary();
+    while ((await events("failover-started", "leader-recovered")).length === recoveries) {
+      assert.ok(Date.now() < deadline, "the primary was not replaced");
+      await sleep(100);
+    }
+  }
 }
 
 /** Confirms the open dialog, waits for the operation's end, and closes the dialog. */
@@ -96,7 +115,7 @@ const steps: Record<string, () => Promise<void>> = {
         observer.disconnect();
       }).observe(document.body, { subtree: true, attributes: true });
     }, first);
-    await demo.killFirstPrimary();
+    await provokeFailover();
     const followedAt = Number(await page.locator("body[data-followed-at]").getAttribute("data-followed-at"));
     await drawn(await leader(), "primary, running");
     const { at } = await event("failover-completed");
