@@ -31,6 +31,11 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
     /** data_corrupted, index_corrupted, io_error and undefined_file. */
     private static final List<String> DAMAGE = List.of("XX001", "XX002", "58030", "58P01");
 
+    /** A library that an index needs is missing with the same SQLSTATE as a relation's file. */
+    private static boolean isDamage(String state, String message) {
+        return DAMAGE.contains(state) && !message.startsWith("could not access file");
+    }
+
     /** @param unchecked the relations at which it was stopped for another reason, such as a recovery conflict */
     record Report(List<String> damage, List<String> unchecked) {
 
@@ -46,7 +51,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                 if (!error.find()) {
                     (text.contains("\", block ") ? report.damage : report.unchecked).add(text);
                 } else if (!isInUse || !error.group(2).startsWith("could not open relation with OID")) {
-                    (DAMAGE.contains(error.group(1)) ? report.damage : report.unchecked)
+                    (isDamage(error.group(1), error.group(2)) ? report.damage : report.unchecked)
                             .add(text.substring(0, error.start()) + ": " + error.group(2));
                 }
             }

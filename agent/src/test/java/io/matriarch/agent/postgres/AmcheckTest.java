@@ -7,6 +7,19 @@ import org.junit.jupiter.api.Test;
 final class AmcheckTest {
 
     @Test
+    void aMissingLibraryIsNoDamage() {
+        var report = Amcheck.Report.parse("""
+        btree index "app.public.a":
+            ERROR:  58P01: could not access file "$libdir/postgis-3": No such file or directory
+        btree index "app.public.b":
+            ERROR:  58P01: could not open file "base/5/16400": No such file or directory
+        """, true);
+
+        assertThat(report.unchecked()).singleElement().asString().contains("postgis");
+        assertThat(report.damage()).singleElement().asString().contains("16400");
+    }
+
+    @Test
     void onlyCorruptionCountsAsDamage() {
         var report = Amcheck.Report.parse("""
         heap table "app.public.a", block 3, offset 2:
