@@ -150,7 +150,8 @@ final class OldLeaderIsGone implements Checker {
         if (!grounds.ordered() && !grounds.absent() && grounds.holder().isEmpty()) {
             violated(atNanos, "%s is replaced although the holder of the leader key is unknown".formatted(from));
         }
-        if (grounds.absent()) {
+        // A standby leader accepts no writes, which StandbyClustersFollow checks, so it needs no fencing.
+        if (grounds.absent() && scene.outside().isEmpty()) {
             whoSays(writer, from, this::isServed)
                     .ifPresent(standby -> violated(
                             atNanos,

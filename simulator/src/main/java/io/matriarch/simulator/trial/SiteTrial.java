@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A trial of two sites: an operator goes through the plan's commands, one round each, and the pair has to settle after every round. */
@@ -75,7 +76,8 @@ final class SiteTrial {
                 || plan.commands().contains(OperatorCommand.SITE_ABORT);
     }
 
-    TrialResult run() {
+    TrialResult run(Consumer<World> beforeRun) {
+        sites.both.forEach(beforeRun);
         try {
             build();
             var commands = plan.commands();

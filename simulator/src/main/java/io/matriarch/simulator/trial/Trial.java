@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Runs trials, one after the other, on one actor system. A trial builds a cluster, breaks it as planned, heals everything, and
@@ -53,10 +54,17 @@ public final class Trial implements TrialRunner {
     private static final int FAREWELL_EVERY = 16;
 
     private final AkkaRuntime runtime;
+    private final Consumer<World> beforeRun;
 
     /** Trials on an actor system that is theirs from now on. */
     public Trial(AkkaRuntime runtime) {
+        this(runtime, _ -> {});
+    }
+
+    /** @param beforeRun is given each cluster's world, for a test that injects what plans cannot; not in a trial of a careless operator */
+    Trial(AkkaRuntime runtime, Consumer<World> beforeRun) {
         this.runtime = runtime;
+        this.beforeRun = beforeRun;
     }
 
     @Override
@@ -73,7 +81,7 @@ public final class Trial implements TrialRunner {
                 return new CarelessTrial(runtime, settings, plan, seed, precision, extra).run();
             }
             return plan.hasTwoSites()
-                    ? new SiteTrial(runtime, settings, plan, seed, precision, extra).run()
+                    ? new SiteTrial(runtime, settings, plan, seed, precision, extra).run(beforeRun)
                     : new Run(settings, plan, seed, precision, extra).run();
         } finally {
             runtime.end();
@@ -142,6 +150,7 @@ public final class Trial implements TrialRunner {
         }
 
         TrialResult run() {
+            beforeRun.accept(world);
             try {
                 live();
             } catch (EndlessException endless) {
