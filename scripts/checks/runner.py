@@ -15,6 +15,7 @@ STEPS: dict[str, Callable[[Steps], list[Result]]] = {
     "build": Steps.build,
     "scripts": lambda _: [command("scripts", "./dev", "scripts")],
     "console": lambda _: [command("console", "scripts/console", "check")],
+    "gates": Steps.gates,
     "format": Steps.format,
     "api": Steps.api,
     "unit": lambda steps: steps.tests("unit", "surefire"),
@@ -22,13 +23,12 @@ STEPS: dict[str, Callable[[Steps], list[Result]]] = {
     "integration": lambda steps: steps.tests("integration", "failsafe"),
     "pg18": Steps.pg18,
 }
-NEED_NO_BUILD = {"scripts", "console", "format"}
-# The lists of one stage run side by side. Only one of them starts Maven, whose local repository has no lock.
-# Tests against real servers have the machine to themselves.
+NEED_NO_BUILD = {"scripts", "console", "gates", "format"}
+# The lists of one stage run side by side. Maven's local repository has no lock, so the simulator comes first:
+# by its end the tests have downloaded their plugins.
 STAGES = (
     (["build"], ["scripts", "console"]),
-    (["format", "api", "unit"], ["sim"]),
-    (["integration", "pg18"],),
+    (["unit", "integration", "pg18"], ["sim", "gates", "format", "api"]),
 )
 SHOWN_LINES = 120
 

@@ -16,6 +16,9 @@ MAVEN = ("mvn", "-B", "--no-transfer-progress")
 BUILT_JARS = ("jar:jar", "jar:test-jar@tests")
 TEST_GOALS = {"surefire": ("surefire:test",), "failsafe": ("failsafe:integration-test", "failsafe:verify")}
 HUNG_AFTER = "2h"
+UNCHECKED = ("-DskipTests", "-Dgates.skip", "-Dspotless.check.skip")
+# Steps that wait for no server use the time that the tests leave.
+IDLE = ("nice", "-n", "19")
 
 
 def log_file(step: str) -> Path:
@@ -45,13 +48,19 @@ class Steps:
 
     def build(self) -> list[Result]:
         self.built = []
-        result = command("build", *self.maven, "--fail-at-end", "package", "-DskipTests", "-Dspotless.check.skip")
+        result = command("build", *self.maven, "--fail-at-end", "package", *UNCHECKED)
         modules = of_modules("build", self.modules, log_of("build"))
         self.built = [each.module for each in modules if each.verdict == PASSED]
         return [result, *modules]
 
+    def gates(self) -> list[Result]:
+        """Compiles a second time, into a directory of its own, so that the tests need not wait for Error Prone."""
+        options = ("--fail-at-end", "-Dmatriarch.build=target/gates", "-Dspotless.check.skip")
+        result = command("gates", *IDLE, *self.maven, *options, "test-compile")
+        return [result, *of_modules("gates", self.modules, log_of("gates"))]
+
     def format(self) -> list[Result]:
-        result = command("format", *self.maven, "--fail-never", "spotless:check")
+        result = command("format", *IDLE, *self.maven, "--fail-never", "spotless:check")
         modules = of_modules("format", self.modules, log_of("format"))
         if not all(each.acceptable for each in modules):
             result.verdict = FAILED
@@ -59,10 +68,10 @@ class Steps:
 
     def api(self) -> list[Result]:
         both = '"$0" -B -m unittest tests.api_cases && "$0" -B -m checks.api'
-        return self.with_product("api", "sh", "-c", both, sys.executable)
+        return self.with_product("api", *IDLE, "sh", "-c", both, sys.executable)
 
     def sim(self) -> list[Result]:
-        return self.with_product("sim", "nice", "-n", "19", "./dev", "sim")
+        return self.with_product("sim", *IDLE, "./dev", "sim")
 
     def with_product(self, step: str, *words: str) -> list[Result]:
         return [command(step, *words) if "app" in self.built else Result(step, NOT_RUN)]

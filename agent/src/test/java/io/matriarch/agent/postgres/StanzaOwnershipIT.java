@@ -175,10 +175,10 @@ class StanzaOwnershipIT {
         var primary = production(1);
         archiveSegment(primary);
         // A lock file makes the next push asynchronous, and a pipe in place of archive.info keeps it waiting.
-        var locks = new BackrestFiles(primary.home()).directory().resolve("lock/1");
-        files.directory(locks.getParent());
+        var locks = new BackrestFiles(primary.home()).directory().resolve("lock");
         files.directory(locks);
-        files.write(locks.resolve("other.lock"), "");
+        files.directory(locks.resolve("1"));
+        files.write(locks.resolve("1/other.lock"), "");
         var info = shared.resolve("first/archive/pg-herd/archive.info");
         var saved = Files.move(info, info.resolveSibling("saved"));
         assertThat(new ProcessBuilder("mkfifo", "-m", "666", info.toString())

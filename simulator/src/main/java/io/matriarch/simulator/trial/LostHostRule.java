@@ -73,7 +73,18 @@ final class LostHostRule implements History.Listener {
                         || world.etcd.recorded().isBefore(state.epoch())
                         || handover.step() == HandoverStep.START_PRIMARY_AGENT)
                 .isPresent();
-        if (isPrimaryLost && holdsNoLease) {
+        // An adoption can be undone before the journal knows the primary.
+        var undoWaits = state.handover()
+                        .filter(handover -> handover.step() == HandoverStep.UNDO)
+                        .isPresent()
+                && world.all().stream()
+                        .anyMatch(node -> !node.isUp()
+                                && node.postgres()
+                                        .files()
+                                        .directory()
+                                        .filter(data -> !data.standby())
+                                        .isPresent());
+        if ((isPrimaryLost && holdsNoLease) || undoWaits) {
             return Optional.of(Exemption.PRIMARY_WITHOUT_LEASE);
         }
         var copies = world.all().stream()
