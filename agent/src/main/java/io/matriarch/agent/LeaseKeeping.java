@@ -16,6 +16,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.internal.discard.LastLeader;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Authority: taking the leader key, renewing it, giving it back, and the fence when it has run out (A1). */
 final class LeaseKeeping {
@@ -29,6 +30,10 @@ final class LeaseKeeping {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
     private static final Duration FIRST_CONTACT = Duration.ofSeconds(30);
+
+    private static final String UNREACHABLE = "etcd is unreachable: ";
+    private static final String UNCONFIRMED = "cannot confirm the previous agent's lease with etcd: ";
+    private static final String RELEASED = "released the leader key because PostgreSQL was unavailable for too long";
 
     private LeaseKeeping() {}
 
@@ -188,6 +193,14 @@ final class LeaseKeeping {
         return false;
     }
 
+    /** Whether it lacks the key for a reason that says nothing about its assignment: etcd does not answer, or it has released the key itself. */
+    static boolean lacksKeyUnrefused(Turn turn) {
+        return turn.holding
+                .refusal()
+                .filter(why -> Stream.of(UNREACHABLE, UNCONFIRMED, RELEASED).anyMatch(why::startsWith))
+                .isPresent();
+    }
+
     /** Asks for the key of {@code goal}, as often as makes sense. */
     static void ask(Turn turn, Lead goal) {
         var holding = turn.holding;
@@ -329,8 +342,7 @@ final class LeaseKeeping {
             }
             case Acquisition.Unknown(var why, var lease) -> {
                 turn.holding = turn.holding.refused(
-                        isFirstContact(turn) ? "connecting to etcd" : "etcd is unreachable: " + why,
-                        turn.in(UNKNOWN_RETRY));
+                        isFirstContact(turn) ? "connecting to etcd" : UNREACHABLE + why, turn.in(UNKNOWN_RETRY));
                 lease.ifPresent(perhaps -> turn.holding = turn.holding.unanswered(perhaps));
             }
         }
@@ -346,8 +358,7 @@ final class LeaseKeeping {
             case Renewal.Forgotten(var why) -> forgotten(turn, why);
             case Renewal.Unknown(var why)
             when !turn.holding.confirmed() ->
-                turn.holding = turn.holding.refused(
-                        "cannot confirm the previous agent's lease with etcd: " + why, turn.holding.acquireNotBefore());
+                turn.holding = turn.holding.refused(UNCONFIRMED + why, turn.holding.acquireNotBefore());
             // What is left of authority stays, and the next keepalive comes in its turn.
             case Renewal.Unknown _ -> {}
         }
@@ -412,8 +423,7 @@ final class LeaseKeeping {
                 end(turn);
                 if (turn.isToLead()) {
                     turn.holding = turn.holding.refused(
-                            "released the leader key because PostgreSQL was unavailable for too long",
-                            turn.in(turn.config.lease().ttl()));
+                            RELEASED, turn.in(turn.config.lease().ttl()));
                 }
             }
             case Release.Unknown(var why) -> {

@@ -49,6 +49,12 @@ final class StandbyLeading {
             return;
         }
         var held = LeaseKeeping.isHeldFor(turn, goal);
+        // It may have been replaced while it was down, and its cluster promoted. It must not get the upstream's later
+        // WAL then.
+        if (!held && !turn.server.isUp() && !LeaseKeeping.lacksKeyUnrefused(turn)) {
+            AgentDecider.describe(turn);
+            return;
+        }
         var refusal = turn.obstacle();
         var upstream = AgentDecider.upstream(turn);
         var role = SiteLink.record(turn.pledge, turn.config).role();
