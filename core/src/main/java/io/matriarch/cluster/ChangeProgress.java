@@ -96,6 +96,10 @@ final class ChangeProgress {
         if (recorded.filter(stored -> stored.revision() != change.recordedAt()).isPresent()) {
             return giveUp(change, "the synchronous standby set in etcd has changed");
         }
+        if (isFound(change) && hasRecoveredUntold(change)) {
+            return giveUp(
+                    change, "%s accepts writes again and has not received the new epoch".formatted(change.from()));
+        }
         var pledged = new PledgedStandbys(state, change.from(), seen, change.epoch());
         if (pledged.awaitsOthers(change, now)) {
             return Reaction.none();
@@ -116,6 +120,28 @@ final class ChangeProgress {
                 : giveUp(change, change.standbys().arithmetic(pledged.instances()));
     }
 
+    /** Whether an earlier orchestrator has decided it, which may have told nobody. */
+    private boolean isFound(LeadershipChange.Revocation change) {
+        return change.startedAt().isBefore(seen.startedAt());
+    }
+
+    private boolean hasRecoveredUntold(LeadershipChange.Revocation change) {
+        return seen.node(change.from())
+                        .word()
+                        .filter(word -> word.servesWrites() && !word.commitsWait())
+                        .isPresent()
+                && state.instances().keySet().stream()
+                        .flatMap(id -> seen.node(id).word().stream())
+                        .allMatch(word -> word.accepted().isBefore(change.epoch()));
+    }
+
+    private boolean isDue(LeadershipChange.Revocation change) {
+        return !isFound(change)
+                || seen.node(change.from()).word().isPresent()
+                || (seen.key() instanceof LeaderKey.Absent)
+                || !now.isBefore(seen.startedAt().plus(timings.silence()));
+    }
+
     private Reaction giveUp(LeadershipChange.Revocation change, String why) {
         return Reaction.of(new RevocationAbandoned(change.operation(), change.epoch(), why, now));
     }
@@ -130,8 +156,9 @@ final class ChangeProgress {
                 .map(change -> switch (change) {
                     case LeadershipChange.Failover failover ->
                         new ChangeProgress(state, seen, now).found(failover).isDue();
-                    case LeadershipChange.Bootstrap _, LeadershipChange.Revocation _, LeadershipChange.Switchover _ ->
-                        true;
+                    case LeadershipChange.Revocation revocation ->
+                        new ChangeProgress(state, seen, now).isDue(revocation);
+                    case LeadershipChange.Bootstrap _, LeadershipChange.Switchover _ -> true;
                 })
                 .orElse(true);
     }

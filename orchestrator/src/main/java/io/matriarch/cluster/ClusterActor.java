@@ -150,6 +150,7 @@ public final class ClusterActor
     private Optional<DeciderKey> deciderKey = Optional.empty();
     private java.time.Instant askedAt = java.time.Instant.MIN;
     private long caughtUpTo;
+    private final OwnStall stall = new OwnStall();
     private Duration tickEvery = TICK_EVERY;
     private BackupCalendar calendar = BackupCalendar.from(java.time.Instant.MIN);
 
@@ -487,7 +488,7 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> react(ClusterState state) {
-        if (isBehindItsNews()) {
+        if (stall.isCatchingUp(clock.instant()) || isBehindItsNews()) {
             return Effect().noReply();
         }
         var imported = deciderKey(state)
@@ -588,6 +589,7 @@ public final class ClusterActor
         if (log().isInfoEnabled()) {
             events.forEach(this::tell);
         }
+        stall.wrote(clock.instant());
         context.getSelf().tell(new CaughtUp(lastSequenceNumber(context)));
     }
 

@@ -259,6 +259,10 @@ final class Crew {
                             .ifPresent(cancel -> tell(id, new NodeSupervisor.Relay(cancel)));
                 });
         Directives.work(state, seen, instance)
+                // An agent rejects work of an epoch whose assignment is still held back.
+                .filter(work -> Optional.ofNullable(assignments.get(id))
+                        .map(Assignment::epoch)
+                        .equals(Optional.of(work.epoch())))
                 .filter(work -> !Objects.equals(work, works.put(id, work)))
                 .ifPresent(work -> tell(
                         id,

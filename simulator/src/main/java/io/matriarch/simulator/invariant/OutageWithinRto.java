@@ -75,9 +75,10 @@ final class OutageWithinRto implements Checker {
         return usual && faults.size() == 1 ? most(faults.getFirst().fault()) : Optional.empty();
     }
 
-    /** What costs nothing alone does not either where somebody declares another durability meanwhile. */
+    /** What costs nothing alone does not either while the durability mode changes. Then all standbys reconnect, so removed WAL is missed by all. */
     private static boolean harmless(Fault fault) {
-        return UsualOutage.of(fault.kind()).filter(UsualOutage.NONE::equals).isPresent();
+        return !(fault instanceof Fault.WalRemoved)
+                && UsualOutage.of(fault.kind()).filter(UsualOutage.NONE::equals).isPresent();
     }
 
     private Optional<Duration> most(Fault fault) {

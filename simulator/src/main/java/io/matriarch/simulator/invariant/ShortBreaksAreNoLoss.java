@@ -116,7 +116,8 @@ final class ShortBreaksAreNoLoss implements Checker {
     private void judge(long atNanos, String writer, ClusterState state, InstanceId standby, String what) {
         var decided = decisions.lastNanos();
         var leader = state.leader();
-        if (leader.isEmpty()) {
+        // After a fork, the journal's leader is not the one that this decider went by.
+        if (leader.isEmpty() || scene.forks().hasForked()) {
             return;
         }
         if (decided - Decisions.nanos(leader.get().since()) < MOMENT_NANOS) {

@@ -130,6 +130,8 @@ final class SwitchoversAreGivenUp implements Checker {
         return trouble.fault() instanceof Fault.JournalDown
                 || trouble.fault() instanceof Fault.JournalSlow
                 || trouble.fault() instanceof Fault.JournalAmbiguous
+                || trouble.fault() instanceof Fault.OrchestratorsFrozen
+                || trouble.fault() instanceof Fault.OrchestratorsWithoutJournal
                 || trouble.fault() instanceof Fault.TwoOrchestrators;
     }
 

@@ -27,14 +27,15 @@ final class Scope {
     /** The faults that an outage from {@code fromNanos} to {@code toNanos} may come of, in the order in which they began. */
     private List<Trouble> felt(long fromNanos, long toNanos) {
         return troubles.all().stream()
-                .filter(trouble -> !isCircumstance(trouble) && trouble.beganNanos() <= toNanos)
+                .filter(trouble -> !isCircumstance(trouble, fromNanos, toNanos) && trouble.beganNanos() <= toNanos)
                 .filter(trouble -> trouble.beganNanos() >= fromNanos || trouble.isFelt(fromNanos, RECOVERY_NANOS))
                 .toList();
     }
 
     /** The bound holds without an orchestrator too, so its loss does not count as a second fault. A new decider in the middle of a failover does. */
-    private static boolean isCircumstance(Trouble trouble) {
+    private static boolean isCircumstance(Trouble trouble, long fromNanos, long toNanos) {
         return trouble.fault() instanceof Fault.Unattended
+                && (trouble.endedNanos() < fromNanos || trouble.endedNanos() > toNanos)
                 && !(trouble.fault() instanceof Fault.OldAgent || trouble.fault() instanceof Fault.OrchestratorsBack);
     }
 
@@ -71,7 +72,20 @@ final class Scope {
         return felt.stream()
                 .flatMap(trouble -> exclusion(trouble).stream())
                 .findFirst()
-                .or(() -> felt.size() > 1 ? Optional.of("several faults at once") : Optional.empty());
+                .or(() -> felt.size() > 1 || isWaitBegunAgain(felt, toNanos)
+                        ? Optional.of("several faults at once")
+                        : Optional.empty());
+    }
+
+    /** An orchestrator misses its journal only when it suspects the primary. If that looks slow, the agent that takes over waits for it anew. */
+    private boolean isWaitBegunAgain(List<Trouble> felt, long toNanos) {
+        return felt.stream()
+                        .anyMatch(trouble -> UsualOutage.of(trouble.fault().kind())
+                                .filter(UsualOutage::looksSlow)
+                                .isPresent())
+                && troubles.all().stream()
+                        .anyMatch(trouble -> trouble.fault() instanceof Fault.OrchestratorsWithoutJournal
+                                && trouble.isFelt(toNanos, 0));
     }
 
     /** Why a fault is out of scope even alone. */

@@ -1,0 +1,32 @@
+package io.matriarch.cluster;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Notices that this process has stood still, as in a garbage collection or a paused machine. The reports of that time are still on their way
+ * then, and a decision on the first of them would replace a primary that has long recovered.
+ */
+final class OwnStall {
+    /** The longest time between two ticks is 1 s. */
+    private static final Duration NOTICEABLE = Duration.ofMillis(1500);
+
+    private static final Duration CATCHING_UP = Duration.ofMillis(100);
+
+    private Instant ranAt = Instant.MAX;
+    private Instant caughtUpAt = Instant.MIN;
+
+    /** Call it whenever the actor could decide. */
+    boolean isCatchingUp(Instant now) {
+        if (ranAt.isBefore(now.minus(NOTICEABLE))) {
+            caughtUpAt = now.plus(CATCHING_UP);
+        }
+        ranAt = now;
+        return now.isBefore(caughtUpAt);
+    }
+
+    /** A write to the journal may take long, and the actor has its own way to catch up after that. */
+    void wrote(Instant now) {
+        ranAt = now;
+    }
+}
