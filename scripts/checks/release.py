@@ -7,7 +7,6 @@ import os
 import re
 import secrets
 import shlex
-import signal
 import subprocess
 import sys
 import time
@@ -36,6 +35,7 @@ class Step:
     name: str
     words: Sequence[str]
     has_reports: bool = False
+    may_skip: int = 0
 
 
 def sources_hash() -> str:
@@ -75,7 +75,8 @@ def all_steps() -> list[Step]:
         Step("mutants", ["./matriarch", "simulate", "--mutants"]),
         *(Step(f"system:{test}", ["./dev", "system", test], True) for test in long_tests()),
         Step("stores", ["./dev", "stores"], True),
-        *(Step(f"matrix:{version}", ["./dev", "matrix", str(version)]) for version in range(14, 19)),
+        # One test is of the slot synchronization that PostgreSQL has from version 17 on.
+        *(Step(f"matrix:{each}", ["./dev", "matrix", str(each)], True, int(each < 17)) for each in range(14, 19)),
         Step("console", ["./dev", "console"]),
         Step("soak", ["./dev", "soak", "--minutes", "2", "--faults", "2", "--scale", "5"]),
         Step("debian13:demo", [*debian_13, "scripts/test-hosts", "exec", "./matriarch", "demo", "--once"]),
@@ -84,12 +85,34 @@ def all_steps() -> list[Step]:
     ]
 
 
-def judge(code: int, reports: Sequence[Path]) -> str:
+def judge(code: int, reports: Sequence[Path], may_skip: int = 0) -> str:
     """For a step with test reports: Maven also succeeds if every test was skipped, or none was found."""
     result = Result("", PASSED if code == 0 else FAILED)
     for directory in reports:
         count_tests(result, directory)
-    return SKIPPED if result.verdict == PASSED and (result.skipped or not result.tests) else result.verdict
+    is_incomplete = result.skipped > may_skip or not result.tests
+    return SKIPPED if result.verdict == PASSED and is_incomplete else result.verdict
+
+
+def with_failed_seeds(step: Step, last: verdicts.Verdict) -> Step:
+    """Seeds that have failed run again before fresh ones count."""
+    if not step.name.startswith("seeds:") or last.result != FAILED:
+        return step
+    failed = shlex.split(last.command)
+    earlier = failed[2] if failed[0] == "sh" else last.command
+    return Step(step.name, ["sh", "-c", f"{earlier} && {shlex.join(step.words)}"])
+
+
+def call(words: Sequence[str], log: Path) -> int:
+    """timeout gives the step a process group, and ends all of it. Ctrl-C does not reach that group."""
+    limited = ["timeout", "--verbose", "--kill-after=1m", HUNG_AFTER, *words]
+    with log.open("a") as out, subprocess.Popen(limited, stdin=subprocess.DEVNULL, stdout=out, stderr=out) as step:
+        try:
+            return step.wait()
+        except KeyboardInterrupt:
+            step.terminate()
+            step.wait()
+            sys.exit(130)
 
 
 def run(step: Step, sources: str, directory: Path) -> verdicts.Verdict:
@@ -99,14 +122,12 @@ def run(step: Step, sources: str, directory: Path) -> verdicts.Verdict:
     for stale in Path().glob("*/target/failsafe-reports/TEST-*.xml"):
         stale.unlink()
     began = time.monotonic()
-    with log.open("a") as out:
-        limited = ["timeout", "--foreground", "--verbose", "--kill-after=1m", HUNG_AFTER, *step.words]
-        code = subprocess.call(limited, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+    code = call(step.words, log)
     if sources_hash() != sources:
         sys.exit(f"error: the sources have changed during {step.name}, so it has no verdict")
     result = PASSED if code == 0 else FAILED
     if step.has_reports:
-        result = judge(code, list(Path().glob("*/target/failsafe-reports")))
+        result = judge(code, list(Path().glob("*/target/failsafe-reports")), step.may_skip)
     seconds = round(time.monotonic() - began, 1)
     print(f"<== {step.name} {result} in {clock(seconds)}", file=sys.stderr, flush=True)
     return verdicts.Verdict(step.name, sources, result, seconds, command)
@@ -126,7 +147,6 @@ def parser() -> argparse.ArgumentParser:
 
 
 def main() -> int:
-    signal.signal(signal.SIGINT, signal.SIG_DFL)  # an interrupted step gets no verdict
     arguments = parser()
     options = arguments.parse_intermixed_args()
     steps, sources, file = all_steps(), sources_hash(), options.results / "verdicts.jsonl"
@@ -136,9 +156,10 @@ def main() -> int:
     options.results.mkdir(parents=True, exist_ok=True)
     for step in [] if options.show else steps:
         is_named = any(fnmatch(step.name, pattern) for pattern in options.steps)
-        is_due = verdicts.is_due(verdicts.standing(step.name, sources, verdicts.load(file)), sources, options.failed)
+        last = verdicts.standing(step.name, sources, verdicts.load(file))
+        is_due = verdicts.is_due(last, sources, options.failed)
         if (is_named and (is_due or not options.failed)) if options.steps else is_due:
-            verdicts.append(file, run(step, sources, options.results))
+            verdicts.append(file, run(with_failed_seeds(step, last), sources, options.results))
     table = [verdicts.standing(step.name, sources, verdicts.load(file)) for step in steps]
     qualified = verdicts.qualifies(table, sources)
     if options.output == "json":

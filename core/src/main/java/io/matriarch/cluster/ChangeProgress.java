@@ -253,7 +253,8 @@ final class ChangeProgress {
                         .filter(leader -> hasLedOn(leader, change))
                         .map("%s has restarted in the meantime and may have accepted writes"::formatted))
                 .or(() -> found(change).outrun())
-                .or(() -> failureOf(change, begunAt(change)))
+                .or(() -> failureOf(change, begunAt(change))
+                        .filter(_ -> !Promotion.outlastsItsTimeout(state, seen, change)))
                 .map(why ->
                         Reaction.of(new FailoverAbandoned(change.operation(), change.epoch(), change.to(), why, now)))
                 .orElseGet(Reaction::none);

@@ -1,11 +1,13 @@
 package io.matriarch.cluster;
 
 import io.matriarch.failover.Observations;
+import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.NewerConfiguration;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.Epoch;
+import java.time.Instant;
 import java.util.Optional;
 
 /** What shows that the journal is older than its cluster. Asked on every report, so it allocates little when nothing does. */
@@ -18,6 +20,24 @@ final class JournalGap {
         return needsInventory(state, seen)
                 || state.epoch().isBefore(highestEpoch(state, seen))
                 || hasEarlierData(state, seen);
+    }
+
+    /**
+     * Whether the journal's primary may have been replaced, which an etcd that has lost its data would not notice. Without an epoch from etcd
+     * only the members can tell, so they are heard first, for a bounded time.
+     */
+    static boolean doubtsLeader(ClusterState state, Observations seen, Instant now) {
+        if (state.epoch().isBefore(highestEpoch(state, seen))) {
+            return true;
+        }
+        return seen.recordedEpoch().equals(Epoch.NONE)
+                && state.leader().isPresent()
+                && state.instances().keySet().stream()
+                        .anyMatch(id -> seen.node(id).report().isEmpty())
+                && seen.attachedSince()
+                        .filter(first -> !now.isBefore(
+                                first.plus(Timings.of(state.settings()).tolerance())))
+                        .isEmpty();
     }
 
     private static boolean hasEarlierData(ClusterState state, Observations seen) {

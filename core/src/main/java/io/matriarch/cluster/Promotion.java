@@ -60,6 +60,15 @@ final class Promotion {
                                 now)));
     }
 
+    /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
+    static boolean outlastsItsTimeout(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+        return change.upstream().isPresent()
+                && state.leader()
+                        .filter(leader -> !hasBegun(leader, seen)
+                                && !seen.node(leader.instance()).isAttached())
+                        .isPresent();
+    }
+
     /** The member with the most WAL, once {@code wanted} has been unreachable for long and while etcd shows that no promotion has begun. */
     private static Optional<InstanceId> substitute(
             ClusterState state, Observations seen, InstanceId wanted, Instant now) {

@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.SharedWal;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -219,7 +220,10 @@ public final class PledgedStandbys {
                         .thenComparing(entry -> zones.isPreferred(entry.getKey()))
                         .thenComparing(entry -> priority(entry.getKey()))
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
-        return best.isPresent() && standbys.isRevokedBy(noFurtherThan(best.get().getValue()))
+        return best.isPresent()
+                        && standbys.isRevokedBy(noFurtherThan(best.get().getValue()).stream()
+                                .filter(id -> !mayBeClonedPredecessor(id, standbys))
+                                .toList())
                 ? best.map(Map.Entry::getKey)
                 : Optional.empty();
     }
@@ -234,6 +238,21 @@ public final class PledgedStandbys {
                 && state.leader()
                         .filter(leader -> leader.epoch().equals(standbys.epoch()))
                         .filter(leader -> seen.node(id).hasStreamedFrom(leader))
+                        .isEmpty();
+    }
+
+    /** The former primary counts in the old leader's place because it has every commit. A clone from a backup or a standby may have taken those from it. */
+    private boolean mayBeClonedPredecessor(InstanceId id, StandbyRecord standbys) {
+        return standbys.former().stream().anyMatch(set -> set.standbys().containsAll(List.of(old, id)))
+                && state.instance(id)
+                        .filter(member -> member.membership() == Membership.JOINED)
+                        .isEmpty()
+                && state.leader()
+                        .flatMap(Leadership::begins)
+                        .filter(fork -> seen.node(id)
+                                .position()
+                                .filter(end -> end.isAtLeast(fork))
+                                .isPresent())
                         .isEmpty();
     }
 

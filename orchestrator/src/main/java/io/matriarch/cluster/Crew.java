@@ -88,7 +88,7 @@ final class Crew {
     @SuppressWarnings(
             "ReferenceEquality") // an equal state that is another object is looked at again, which does no harm
     void direct(ClusterState state, Observations seen, Instant now) {
-        if (state != directed || isOvertaken(state, seen)) {
+        if (state != directed || JournalGap.doubtsLeader(state, seen, now)) {
             connect(state);
             if (!ChangeProgress.mayBeTold(state, seen, now)) {
                 return;
@@ -198,7 +198,7 @@ final class Crew {
             case MANAGED, LEAVING -> {
                 var whole = true;
                 for (var id : byUrgency(state)) {
-                    whole &= !ChangeProgress.isHeldBack(state, seen, id, now) && assign(state, seen, id);
+                    whole &= !ChangeProgress.isHeldBack(state, seen, id, now) && assign(state, seen, id, now);
                 }
                 yield whole;
             }
@@ -218,7 +218,7 @@ final class Crew {
     }
 
     /** Returns whether it has been told all that the state says. */
-    private boolean assign(ClusterState state, Observations seen, InstanceId id) {
+    private boolean assign(ClusterState state, Observations seen, InstanceId id, Instant now) {
         var wanted = Assignments.of(state, id);
         if (state.isOutdated()) {
             assignments.remove(id);
@@ -226,7 +226,7 @@ final class Crew {
         if (wanted.isEmpty() || fencing.contains(id) || !Handover.supervises(state, id)) {
             return true;
         }
-        if (wanted.get() instanceof Assignment.Lead && isOvertaken(state, seen)) {
+        if (wanted.get() instanceof Assignment.Lead && JournalGap.doubtsLeader(state, seen, now)) {
             if (assignments.remove(id) != null) {
                 tell(id, new NodeSupervisor.Withdraw());
             }
@@ -238,11 +238,6 @@ final class Crew {
             tell(id, new NodeSupervisor.Assign(next));
         }
         return next.equals(wanted.get());
-    }
-
-    /** Then this journal's primary has been replaced, and an etcd that has lost its data would not stop it. */
-    private static boolean isOvertaken(ClusterState state, Observations seen) {
-        return state.epoch().isBefore(JournalGap.highestEpoch(state, seen));
     }
 
     /** Depends on what was seen, too. */

@@ -15,14 +15,17 @@ final class OwnStall {
 
     private Instant ranAt = Instant.MAX;
     private Instant caughtUpAt = Instant.MIN;
+    private boolean catchingUp;
 
     /** Call it whenever the actor could decide. */
     boolean isCatchingUp(Instant now) {
-        if (ranAt.isBefore(now.minus(NOTICEABLE))) {
+        // Under a load that lets it run only in short bursts, it must still come to decide.
+        if (!catchingUp && ranAt.isBefore(now.minus(NOTICEABLE))) {
             caughtUpAt = now.plus(CATCHING_UP);
         }
         ranAt = now;
-        return now.isBefore(caughtUpAt);
+        catchingUp = now.isBefore(caughtUpAt);
+        return catchingUp;
     }
 
     /** A write to the journal may take long, and the actor has its own way to catch up after that. */

@@ -96,8 +96,8 @@ final class LeaseAndEpochMoveForward implements Checker {
     private void onTaken(long atNanos, KeyTaken taken) {
         vouches.leader(atNanos)
                 .filter(holder -> !holder.value().equals(taken.holder()))
-                // Who has held the key since before a promotion is a standby leader, and accepts no writes.
-                .filter(_ -> !lastEpoch.isBefore(scene.promotedIn()))
+                // Who has held the key since before a promotion is a standby leader, and needs no fencing.
+                .filter(holder -> !lastEpoch.isBefore(scene.promotedIn()) || scene.isWritable(holder))
                 .ifPresent(other -> revocations
                         .objection(other, taken.epoch())
                         .ifPresent(why -> violated(

@@ -72,9 +72,9 @@ final class Scope {
         return felt.stream()
                 .flatMap(trouble -> exclusion(trouble).stream())
                 .findFirst()
-                .or(() -> felt.size() > 1 || isWaitBegunAgain(felt, toNanos)
-                        ? Optional.of("several faults at once")
-                        : Optional.empty());
+                .or(() -> felt.size() > 1 ? Optional.of("several faults at once") : Optional.empty())
+                .or(() -> Optional.of("the primary hung, and a new decider began to wait for it anew")
+                        .filter(_ -> isWaitBegunAgain(felt, toNanos)));
     }
 
     /** An orchestrator misses its journal only when it suspects the primary. If that looks slow, the agent that takes over waits for it anew. */
