@@ -977,6 +977,7 @@ export interface ReplayedLeadershipChangeFailover {
   shared?: ReplayedSharedWal;
   received?: string;
   affirmedAt?: number;
+  upstream?: ReplayedUpstreamSpec;
 }
 
 export interface ReplayedLeadershipChangeRevocation {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.simulator.TestLoki.Line;
+import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,10 +99,18 @@ final class InstallationIT {
         var named = new ArrayList<>(metricsIn(String.join(" ", rules) + " " + String.join(" ", queries)));
         // It has a series for each webhook, and the demo has none.
         assertThat(named.remove("matriarch_webhook_failing_seconds")).isTrue();
-        eventually(() -> prometheus.metrics().containsAll(named));
+        Eventually.asserting(LIMIT, () -> assertThat(served()).containsAll(named));
         for (var query : queries) {
             var asked = query.replace("$cls", "pg-demo").replace("$__rate_interval", "1m");
             eventually(() -> !prometheus.ask(asked).isEmpty());
+        }
+    }
+
+    private List<String> served() {
+        try {
+            return List.copyOf(prometheus.metrics());
+        } catch (Exception e) {
+            throw new AssertionError(e);
         }
     }
 

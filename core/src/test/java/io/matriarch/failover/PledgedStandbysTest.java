@@ -10,6 +10,7 @@ import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.event.InstanceLost;
 import io.matriarch.protocol.event.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -60,6 +61,17 @@ class PledgedStandbysTest {
     void aLaterTimelineIsFurtherThanAnyPositionOnAnEarlierOne() {
         scene.pledgedAt(2, "0/3000600").pledgedAt(3, "0/3000500").onTimeline(3, 2);
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
+    }
+
+    @Test
+    void aFormerPrimaryThatMayHaveBeenClonedDoesNotStandInForItsSuccessor() {
+        var inherited = record(1).leftBy(instance(2), instance(1));
+        var standbys = StandbyRecord.succeeding(Optional.of(inherited), new Epoch(1), THREE_IS_ENOUGH.current());
+        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
+        assertThat(best(standbys)).contains(instance(3));
+
+        scene.happened(new InstanceLost(instance(2), "replaced as primary", AT));
+        assertThat(best(standbys)).isEmpty();
     }
 
     @Test

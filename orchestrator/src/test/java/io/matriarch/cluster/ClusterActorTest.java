@@ -232,8 +232,8 @@ class ClusterActorTest {
         events.addAll(scene.react().recorded());
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
 
-        start();
         keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9));
+        start();
         scene.backAt(1, "0/3000600");
         var back = scene.seen().node(instance(1)).report().orElseThrow();
         Eventually.asserting(
@@ -266,6 +266,7 @@ class ClusterActorTest {
         var writing = new CountDownLatch(1);
         var written = new CountDownLatch(1);
         journal.withPolicy(slow(writing, written));
+        keys.now(new LeaderKey.Absent(new Epoch(1), 8));
         start();
         Eventually.asserting(java.time.Duration.ofSeconds(10), () -> {
             assertThat(assignedTo(instance(1))).isNotEmpty();
@@ -352,6 +353,7 @@ class ClusterActorTest {
     void whoAppliesTheSameAgainHasAllAgentsToldOfItAndNothingIsRecorded() {
         var history = Scene.historyOfAWellCluster();
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(history));
+        keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9));
         var cluster = start();
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),

@@ -137,7 +137,9 @@ final class TheBestIsPromoted implements Checker {
                     leader.get(),
                     new Choice(to, candidates, SWITCHOVER_MAY_LACK, true, true, Optional.empty(), 0));
         }
-        if (event instanceof LeaderRestartOrdered restart && !decisions.isUntimely(atNanos)) {
+        // After a fork the agents do not know of the members that have joined in the journal.
+        var knowsJournal = !scene.forks().hasForked() || !scene.forks().isByAgent();
+        if (event instanceof LeaderRestartOrdered restart && knowsJournal && !decisions.isUntimely(atNanos)) {
             judge(atNanos, writer, leader.get(), restart);
         }
         remember(event);
@@ -204,12 +206,25 @@ final class TheBestIsPromoted implements Checker {
                 known,
                 scene.hearsay().lastEnd(orchestrator, leader.instance(), moment),
                 mustHave,
-                tried,
+                tried(),
                 surelyThere);
+    }
+
+    /** After a fork an orchestrator goes by the order of its journal, and the agents by their own decisions. */
+    private List<InstanceId> tried() {
+        return scene.forks()
+                .recorded()
+                .filter(_ -> !scene.forks().isByAgent())
+                .map(recorded ->
+                        recorded.suspicion().map(Suspicion::triedInVain).orElse(List.of()))
+                .orElse(tried);
     }
 
     /** As the journal tells it, and not as production code reads it. */
     private void remember(ClusterEvent event) {
+        if (scene.forks().hasForked() && !scene.forks().isByAgent()) {
+            return;
+        }
         if (event instanceof FailoverAbandoned abandoned) {
             if (scene.journal()
                     .filter(state -> state.change().isPresent())
@@ -245,7 +260,7 @@ final class TheBestIsPromoted implements Checker {
         }
         var state = scene.journal().orElseThrow();
         var restarted = state.suspicion().filter(Suspicion::restartOrdered).isPresent();
-        var triedBefore = restarted || (!tried.isEmpty() && tried.getLast().equals(leader.instance()));
+        var triedBefore = restarted || (!tried().isEmpty() && tried().getLast().equals(leader.instance()));
         return new Choice(
                 started.to(),
                 started.candidates(),

@@ -3,6 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.lease.DeciderKeys;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
@@ -363,7 +364,10 @@ final class Injection {
     /** Who does not know whether a command was carried out gives it again. */
     private void insist(ClusterCommand command) {
         var answered = new AtomicBoolean();
-        world.orchestrators.execute(command, _ -> answered.set(true));
+        world.orchestrators.execute(
+                command,
+                answer -> answered.set(!(answer instanceof CommandAnswer.Refused refused
+                        && refused.refusal() instanceof Refusal.NotReady)));
         var unused = world.time.after(ASKED_AGAIN, () -> {
             if (!answered.get()) {
                 insist(command);
