@@ -108,7 +108,7 @@ final class Orders {
             turn.send(channel, new FromAgent.StaleEpoch(assignment.epoch(), turn.pledge.accepted()));
             return;
         }
-        if (isOvertaken(turn, assignment) || promotesInAStandbyEpoch(turn, assignment) || isBack(turn, assignment)) {
+        if (isOvertaken(turn, assignment) || isBack(turn, assignment)) {
             return;
         }
         if (isAnotherWay(turn, assignment)) {
@@ -169,14 +169,6 @@ final class Orders {
                 .filter(_ -> !(assignment instanceof Assignment.Rest))
                 .filter(current -> step(assignment) < step(current))
                 .isPresent();
-    }
-
-    /** The state after an aborted promotion says that. Another member may take a standby leader's key at any time, so that key must permit no write. */
-    private static boolean promotesInAStandbyEpoch(Turn turn, Assignment assignment) {
-        return assignment instanceof Assignment.Lead lead
-                && lead.upstream().isEmpty()
-                && lead.epoch().equals(turn.pledge.accepted())
-                && StandbyLeading.isTo(turn);
     }
 
     private static int step(Assignment assignment) {

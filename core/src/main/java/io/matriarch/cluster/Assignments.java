@@ -54,6 +54,9 @@ public final class Assignments {
                             state.epoch(), SitePair.LINK, pair.hosts().getFirst(), pair.port(), false, state.system())
                     .atHandover());
         }
+        if (state.isLedBy(id) && Promotion.wasAborted(state)) {
+            return Optional.empty();
+        }
         var upgrading = UpgradeOrders.assignment(state, id);
         if (upgrading.isPresent()) {
             return upgrading;

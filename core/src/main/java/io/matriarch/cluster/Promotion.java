@@ -90,6 +90,18 @@ final class Promotion {
         return leader.epoch().isBefore(seen.recordedEpoch());
     }
 
+    /** The leader then needs a new epoch to accept writes: in its own it was a standby leader, whose key another member may take at any time. */
+    static boolean wasAborted(ClusterState state) {
+        return !state.isStandby()
+                && state.change().isEmpty()
+                && state.leader()
+                        .filter(leader -> leader.epoch().isBefore(state.epoch()))
+                        .isPresent()
+                && state.givenUp()
+                        .filter(wal -> !wal.equals(wal.withoutOpenRanges()))
+                        .isPresent();
+    }
+
     /** The standby leader's epoch, where {@code change} promotes another member in its place. */
     static Optional<Epoch> replacedEpoch(ClusterState state, LeadershipChange.Failover change) {
         return state.leader()
