@@ -18,13 +18,13 @@ final class LastResorts {
     /** The last one last. */
     static List<InstanceId> of(ClusterState state, Observations seen) {
         // The candidate of an aborted switchover is on no record, but may still hold the key.
-        var tried = Stream.concat(
-                        Confirmation.heir(state, seen)
-                                .filter(id -> !state.isLedBy(id)
-                                        && !triedInVain(state).contains(id))
-                                .stream(),
-                        triedInVain(state).stream())
-                .toList();
+        var holder = state.instances().keySet().stream()
+                .filter(id -> seen.isHeldBy(id) && !triedInVain(state).contains(id))
+                .filter(id -> state.leader()
+                        .filter(leader ->
+                                !leader.instance().equals(id) && leader.epoch().isBefore(seen.recordedEpoch()))
+                        .isPresent());
+        var tried = Stream.concat(holder, triedInVain(state).stream()).toList();
         var starved =
                 state.instances().keySet().stream().filter(id -> !tried.contains(id) && Room.isSpent(seen.node(id)));
         var damaged = state.instances().keySet().stream()

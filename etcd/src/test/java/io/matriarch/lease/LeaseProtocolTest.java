@@ -29,6 +29,9 @@ class LeaseProtocolTest {
     private static final StandbySet OF_ONE = StandbySet.of(List.of(TWO, THREE));
     private static final StandbySet OF_TWO = StandbySet.of(List.of(ONE, THREE));
 
+    /** What is inherited of either set: its primary has every commit too. */
+    private static final StandbySet TWO_OF_ALL = StandbySet.of(List.of(ONE, TWO, InstanceId.parse("pg-test-3")));
+
     private final Etcd etcd = new Etcd();
     private final LeaseProtocol one = new LeaseProtocol("/pg/", ONE);
     private final LeaseProtocol two = new LeaseProtocol("/pg/", TWO);
@@ -48,7 +51,7 @@ class LeaseProtocolTest {
         var taken = taken(two, 2, Optional.of(OF_TWO), Optional.of(counted.revision()));
 
         assertThat(etcd.get("/pg/pg-test/leader")).contains("pg-test-2");
-        assertThat(stored(taken).record().inForce()).containsExactly(OF_ONE, OF_TWO);
+        assertThat(stored(taken).record().inForce()).containsExactly(TWO_OF_ALL, OF_TWO);
         assertThat(etcd.revoked).containsExactly(1L);
     }
 
@@ -72,7 +75,7 @@ class LeaseProtocolTest {
         assertThat(etcd.run(one.acquire(new Epoch(3), claim, TTL)))
                 .isInstanceOfSatisfying(
                         Acquisition.Taken.class,
-                        taken -> assertThat(stored(taken).record().inForce()).contains(OF_TWO, OF_ONE));
+                        taken -> assertThat(stored(taken).record().inForce()).contains(TWO_OF_ALL, OF_ONE));
     }
 
     @Test

@@ -99,10 +99,9 @@ final class AcknowledgedCommits {
         hosts = sites.both.stream().flatMap(site -> site.all().stream()).toList();
     }
 
-    static AcknowledgedCommits watch(TwoSites sites, BiConsumer<Invariant, String> violations) {
+    static void watch(TwoSites sites, BiConsumer<Invariant, String> violations) {
         var commits = new AcknowledgedCommits(sites, violations);
         sites.both.forEach(site -> site.history.listen((_, happening) -> commits.on(site, happening)));
-        return commits;
     }
 
     private void on(World site, Happening happening) {

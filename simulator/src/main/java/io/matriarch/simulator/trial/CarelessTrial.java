@@ -77,7 +77,7 @@ final class CarelessTrial {
     }
 
     TrialResult run() {
-        var commits = AcknowledgedCommits.watch(sites, this::violated);
+        AcknowledgedCommits.watch(sites, this::violated);
         try {
             build();
             var last = Duration.ZERO;
