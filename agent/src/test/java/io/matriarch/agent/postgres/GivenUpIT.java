@@ -41,6 +41,7 @@ class GivenUpIT {
                             .isEqualTo("t"));
             assertDone(member.server().stop(Herd.LIMIT));
             assertDone(upstream.server().promote(Herd.LIMIT));
+            assertDone(upstream.server().converge());
 
             assertThat(assess(member, upstream))
                     .as("before it has published")

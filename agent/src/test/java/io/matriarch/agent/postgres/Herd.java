@@ -150,6 +150,11 @@ final class Herd implements AutoCloseable {
             }
         }
 
+        String endOfLog() {
+            var log = log();
+            return log.substring(Math.max(0, log.length() - 2000));
+        }
+
         String log() {
             try {
                 return Files.readString(home.logs().resolve("postgresql.log"));
@@ -270,8 +275,14 @@ final class Herd implements AutoCloseable {
             var target = member(leader).report();
             var report = member(seq).report();
             assertThat(report.upstream().filter(PostgresReport.Upstream::streaming))
-                    .as("%s", report)
+                    .as("%s%n%s", member(seq).endOfLog(), report)
                     .isPresent();
+            // A WAL receiver says "streaming" before its request is answered, also if the answer is an error.
+            var name = member(seq).asUpstream().instance();
+            assertThat(target.standbys())
+                    .as("%s", member(seq).endOfLog())
+                    .anyMatch(link -> link.applicationName().matches(name + "(@.*)?")
+                            && link.state().matches("catchup|streaming"));
             assertThat(report.timeline()).isEqualTo(target.timeline());
             assertThat(report.replayed().orElseThrow())
                     .isGreaterThanOrEqualTo(target.position().orElseThrow());
