@@ -139,19 +139,20 @@ final class InstanceRows {
                 Versions.installed(node));
     }
 
-    /** As after the restore of a journal from before a removal: the primary has no data, and no failover can choose a member that has never joined. */
+    /** A primary without data does not come back, so waiting does not end a blocked failover. */
     private static String withoutData(ClusterState state, NodeView leader) {
-        var isStranded = !state.isStandby()
-                && state.standstill().isPresent()
-                && leader.word()
-                        .filter(report -> report.postgres().state() == PostgresReport.ServerState.ABSENT)
-                        .isPresent()
-                && state.instances().values().stream()
-                        .allMatch(other -> state.isLedBy(other.id()) || other.membership() == Membership.EXPECTED);
-        return isStranded
-                ? "no other member has joined: `matriarch remove %s`, then apply the inventory, to go on with the latest data that are left"
-                        .formatted(state.name())
-                : "";
+        var isAbsent = leader.word()
+                .filter(report -> report.postgres().state() == PostgresReport.ServerState.ABSENT)
+                .isPresent();
+        var isAlone = state.instances().values().stream()
+                .allMatch(other -> state.isLedBy(other.id()) || other.membership() == Membership.EXPECTED);
+        return state.standstill()
+                .filter(_ -> isAbsent && !state.isStandby())
+                .map(blocked -> isAlone
+                        ? "no other member has joined: `matriarch remove %s`, then apply the inventory, to go on with the latest data that are left"
+                                .formatted(state.name())
+                        : "failover is blocked: " + blocked.sentence())
+                .orElse("");
     }
 
     /** By the record in etcd, because that is what a failover goes by. */
