@@ -7,6 +7,7 @@ import os
 import re
 import secrets
 import shlex
+import signal
 import subprocess
 import sys
 import time
@@ -94,13 +95,11 @@ def judge(code: int, reports: Sequence[Path], may_skip: int = 0) -> str:
     return SKIPPED if result.verdict == PASSED and is_incomplete else result.verdict
 
 
-def with_failed_seeds(step: Step, last: verdicts.Verdict) -> Step:
+def with_failed_seeds(step: Step, last: verdicts.Verdict) -> list[Step]:
     """Seeds that have failed run again before fresh ones count."""
     if not step.name.startswith("seeds:") or last.result != FAILED:
-        return step
-    failed = shlex.split(last.command)
-    earlier = failed[2] if failed[0] == "sh" else last.command
-    return Step(step.name, ["sh", "-c", f"{earlier} && {shlex.join(step.words)}"])
+        return [step]
+    return [Step(step.name, shlex.split(last.command)), step]
 
 
 def call(words: Sequence[str], log: Path) -> int:
@@ -153,13 +152,20 @@ def main() -> int:
     for pattern in options.steps:
         if not any(fnmatch(step.name, pattern) for step in steps):
             arguments.error(f"no step is called {pattern}; ./dev release --show lists them")
+    for ending in (signal.SIGHUP, signal.SIGTERM):
+        if signal.getsignal(ending) != signal.SIG_IGN:
+            signal.signal(ending, signal.default_int_handler)
     options.results.mkdir(parents=True, exist_ok=True)
     for step in [] if options.show else steps:
         is_named = any(fnmatch(step.name, pattern) for pattern in options.steps)
         last = verdicts.standing(step.name, sources, verdicts.load(file))
         is_due = verdicts.is_due(last, sources, options.failed)
         if (is_named and (is_due or not options.failed)) if options.steps else is_due:
-            verdicts.append(file, run(with_failed_seeds(step, last), sources, options.results))
+            for part in with_failed_seeds(step, last):
+                verdict = run(part, sources, options.results)
+                if verdict.result != PASSED:
+                    break
+            verdicts.append(file, verdict)
     table = [verdicts.standing(step.name, sources, verdicts.load(file)) for step in steps]
     qualified = verdicts.qualifies(table, sources)
     if options.output == "json":

@@ -46,8 +46,8 @@ class VerdictsTest(unittest.TestCase):
     def test_seeds_that_have_failed_run_again_before_fresh_ones(self) -> None:
         step = release.Step("seeds:swarm", ["simulate", "3..4"])
         again = release.with_failed_seeds(step, verdicts.Verdict(step.name, "old", "FAILED", 1, "simulate 1..2"))
-        self.assertEqual(again.words, ["sh", "-c", "simulate 1..2 && simulate 3..4"])
-        self.assertEqual(release.with_failed_seeds(step, verdicts.Verdict(step.name, "old", "passed", 1, "")), step)
+        self.assertEqual([each.words for each in again], [["simulate", "1..2"], ["simulate", "3..4"]])
+        self.assertEqual(release.with_failed_seeds(step, verdicts.Verdict(step.name, "old", "passed", 1, "")), [step])
 
     def test_a_skipped_or_missing_test_has_not_passed(self) -> None:
         for cases, result in (
