@@ -13,19 +13,25 @@ final class OwnStall {
 
     private static final Duration CATCHING_UP = Duration.ofMillis(100);
 
+    /** Under a load that lets the actor run only in short bursts, it must still come to decide. */
+    private static final int MOST_IN_A_ROW = 3;
+
     private Instant ranAt = Instant.MAX;
     private Instant caughtUpAt = Instant.MIN;
-    private boolean catchingUp;
+    private int inARow;
 
     /** Call it whenever the actor could decide. */
     boolean isCatchingUp(Instant now) {
-        // Under a load that lets it run only in short bursts, it must still come to decide.
-        if (!catchingUp && ranAt.isBefore(now.minus(NOTICEABLE))) {
+        if (inARow < MOST_IN_A_ROW && ranAt.isBefore(now.minus(NOTICEABLE))) {
             caughtUpAt = now.plus(CATCHING_UP);
+            inARow++;
         }
         ranAt = now;
-        catchingUp = now.isBefore(caughtUpAt);
-        return catchingUp;
+        if (now.isBefore(caughtUpAt)) {
+            return true;
+        }
+        inARow = 0;
+        return false;
     }
 
     /** A write to the journal may take long, and the actor has its own way to catch up after that. */

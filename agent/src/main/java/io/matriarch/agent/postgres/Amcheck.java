@@ -33,7 +33,9 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
 
     /** A library that an index needs is missing with the same SQLSTATE as a relation's file. */
     private static boolean isDamage(String state, String message) {
-        return DAMAGE.contains(state) && !message.startsWith("could not access file");
+        return DAMAGE.contains(state)
+                && !message.startsWith("could not access file")
+                && !message.startsWith("could not load library");
     }
 
     /** @param unchecked the relations at which it was stopped for another reason, such as a recovery conflict */

@@ -11,11 +11,13 @@ final class AmcheckTest {
         var report = Amcheck.Report.parse("""
         btree index "app.public.a":
             ERROR:  58P01: could not access file "$libdir/postgis-3": No such file or directory
+        btree index "app.public.c":
+            ERROR:  58P01: could not load library "postgis-3.so": libgeos_c.so.1: cannot open shared object file
         btree index "app.public.b":
             ERROR:  58P01: could not open file "base/5/16400": No such file or directory
         """, true);
 
-        assertThat(report.unchecked()).singleElement().asString().contains("postgis");
+        assertThat(report.unchecked()).hasSize(2).allMatch(index -> index.contains("postgis"));
         assertThat(report.damage()).singleElement().asString().contains("16400");
     }
 
