@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Quorum;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -54,7 +55,7 @@ public final class Assignments {
                             state.epoch(), SitePair.LINK, pair.hosts().getFirst(), pair.port(), false, state.system())
                     .atHandover());
         }
-        if (state.isLedBy(id) && Promotion.wasAborted(state)) {
+        if (state.isLedBy(id) && FailoverPolicy.followsAbortedPromotion(state)) {
             return Optional.empty();
         }
         var upgrading = UpgradeOrders.assignment(state, id);

@@ -241,7 +241,8 @@ final class ChangeProgress {
             var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
             return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted));
         }
-        var again = Promotion.again(state, seen, change, now);
+        var failure = failureOf(change, begunAt(change));
+        var again = Promotion.again(state, seen, change, failure, now);
         if (again.isPresent()) {
             return Reaction.of(again.get());
         }
@@ -253,8 +254,7 @@ final class ChangeProgress {
                         .filter(leader -> hasLedOn(leader, change))
                         .map("%s has restarted in the meantime and may have accepted writes"::formatted))
                 .or(() -> found(change).outrun())
-                .or(() -> failureOf(change, begunAt(change))
-                        .filter(_ -> !Promotion.outlastsItsTimeout(state, seen, change)))
+                .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, seen, change)))
                 .map(why ->
                         Reaction.of(new FailoverAbandoned(change.operation(), change.epoch(), change.to(), why, now)))
                 .orElseGet(Reaction::none);

@@ -182,7 +182,9 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
         if (isForced) {
             evidence.add(new Evidence.OrderedByOperator(true, now));
         }
-        var epoch = needsNewEpoch(leader) ? highestEpoch(leader).next() : leader.epoch();
+        var isToBePromoted = upstream.isEmpty() && ledAsStandby(leader);
+        var epoch =
+                needsNewEpoch(leader) || isToBePromoted ? highestEpoch(leader).next() : leader.epoch();
         return new ClusterAdopted(
                 leader.instance(),
                 epoch,
@@ -209,6 +211,12 @@ record FoundCluster(ClusterState state, Observations seen, Instant now) {
                         .filter(report ->
                                 report.postgres().isStopped() && leader.epoch().isBefore(report.accepted()))
                         .isPresent();
+    }
+
+    /** Another member may take a standby leader's key at any time, so that epoch must never permit a write. */
+    private boolean ledAsStandby(Claim leader) {
+        return report(leader.instance()).filter(AgentReport::holdsAsStandby).isPresent()
+                || lastLeaders().anyMatch(last -> last.epoch().equals(leader.epoch()) && !last.writable());
     }
 
     private Epoch highestEpoch(Claim leader) {

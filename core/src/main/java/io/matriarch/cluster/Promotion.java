@@ -34,30 +34,45 @@ final class Promotion {
             var isHealthy = seen.node(leader.instance()).isAttached()
                     && LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now)
                             instanceof LeaderCondition.Well;
-            return (isHealthy ? Optional.of(leader.instance()) : substitute(state, seen, leader.instance(), now))
-                    .map(chosen -> new PromotionStarted(
-                            ids.next(),
-                            seen.nextAfter(state.epoch()),
-                            chosen,
-                            state.upstream().orElseThrow(),
-                            "pg_upstream was removed from the inventory"
-                                    + (isHealthy ? "" : ", and %s is unreachable".formatted(leader.instance())),
-                            now));
+            var member = isLost(state, seen, leader.instance(), now)
+                    ? substitute(state, seen, leader.instance())
+                    : Optional.of(leader.instance()).filter(_ -> isHealthy);
+            return member.map(chosen -> new PromotionStarted(
+                    ids.next(),
+                    seen.nextAfter(state.epoch()),
+                    chosen,
+                    state.upstream().orElseThrow(),
+                    "pg_upstream was removed from the inventory"
+                            + (isHealthy ? "" : ", and %s is unreachable".formatted(leader.instance())),
+                    now));
         });
     }
 
-    /** The same operation goes on with another member, if the one that was to be promoted has become unreachable. */
+    /**
+     * The same operation goes on with another member, if the one that was to be promoted has become unreachable or has failed.
+     *
+     * @param failure why that one is waited for no longer
+     */
     static Optional<PromotionStarted> again(
-            ClusterState state, Observations seen, LeadershipChange.Failover change, Instant now) {
-        return change.upstream()
-                .flatMap(upstream -> substitute(state, seen, change.to(), now)
-                        .map(chosen -> new PromotionStarted(
-                                change.operation(),
-                                seen.nextAfter(state.epoch()),
-                                chosen,
-                                upstream,
-                                "%s is unreachable and has not been promoted".formatted(change.to()),
-                                now)));
+            ClusterState state,
+            Observations seen,
+            LeadershipChange.Failover change,
+            Optional<String> failure,
+            Instant now) {
+        if (change.upstream().isEmpty()) {
+            return Optional.empty();
+        }
+        var why = isLost(state, seen, change.to(), now)
+                ? Optional.of("%s is unreachable and has not been promoted".formatted(change.to()))
+                : failure.filter(_ -> outlastsItsTimeout(state, seen, change));
+        return why.flatMap(reason -> substitute(state, seen, change.to())
+                .map(chosen -> new PromotionStarted(
+                        change.operation(),
+                        seen.nextAfter(state.epoch()),
+                        chosen,
+                        change.upstream().get(),
+                        reason,
+                        now)));
     }
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
@@ -69,37 +84,35 @@ final class Promotion {
                         .isPresent();
     }
 
-    /** The member with the most WAL, once {@code wanted} has been unreachable for long and while etcd shows that no promotion has begun. */
-    private static Optional<InstanceId> substitute(
-            ClusterState state, Observations seen, InstanceId wanted, Instant now) {
+    private static boolean isLost(ClusterState state, Observations seen, InstanceId member, Instant now) {
         var timings = Timings.of(state.settings());
-        var leader = state.leader().orElseThrow();
-        var node = seen.node(wanted);
-        var isLost = !node.isAttached()
+        var node = seen.node(member);
+        return !node.isAttached()
                 && !now.isBefore(node.contact().since().plus(timings.silence()))
                 && !now.isBefore(seen.startedAt().plus(timings.promotion()));
-        if (!isLost || state.paused() || seen.key() instanceof LeaderKey.Unknown || hasBegun(leader, seen)) {
+    }
+
+    /** The member with the most WAL other than {@code wanted}, while etcd shows that no promotion has begun. */
+    private static Optional<InstanceId> substitute(ClusterState state, Observations seen, InstanceId wanted) {
+        var leader = state.leader().orElseThrow();
+        if (state.paused() || seen.key() instanceof LeaderKey.Unknown || hasBegun(leader, seen)) {
             return Optional.empty();
         }
         var bar = new CandidateRanking.Bar(
-                node.contact().since(), FailoverPolicy.lastKnownEnd(state, seen), Long.MAX_VALUE, false, false);
-        return CandidateRanking.of(state, leader, seen, bar).best().map(CandidateVerdict::instance);
+                seen.node(wanted).contact().since(),
+                FailoverPolicy.lastKnownEnd(state, seen),
+                Long.MAX_VALUE,
+                false,
+                false);
+        var all = CandidateRanking.of(state, leader, seen, bar);
+        var others = all.verdicts().stream()
+                .filter(verdict -> !verdict.instance().equals(wanted))
+                .toList();
+        return new CandidateRanking(others, all.lastResorts()).best().map(CandidateVerdict::instance);
     }
 
     private static boolean hasBegun(Leadership leader, Observations seen) {
         return leader.epoch().isBefore(seen.recordedEpoch());
-    }
-
-    /** The leader then needs a new epoch to accept writes: in its own it was a standby leader, whose key another member may take at any time. */
-    static boolean wasAborted(ClusterState state) {
-        return !state.isStandby()
-                && state.change().isEmpty()
-                && state.leader()
-                        .filter(leader -> leader.epoch().isBefore(state.epoch()))
-                        .isPresent()
-                && state.givenUp()
-                        .filter(wal -> !wal.equals(wal.withoutOpenRanges()))
-                        .isPresent();
     }
 
     /** The standby leader's epoch, where {@code change} promotes another member in its place. */

@@ -143,6 +143,13 @@ final class AsyncFailover implements FailoverRule {
      */
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
+        if (FailoverPolicy.followsAbortedPromotion(state)
+                && seen.node(leader.instance()).isRunningStandby()) {
+            var others = rank(now.minus(timings.silence()), lastKnownEnd(), mayLackBytes(), false);
+            if (!hasFailedToBePromoted() || others.best().isEmpty()) {
+                return confirmation.ofPrimary(evidence(unhealthy), others, "the last promotion was aborted");
+            }
+        }
         var overdue = overdue(unhealthy);
         if (overdue.isPresent()) {
             return WithoutEtcd.isEverybody(state, leader, seen)

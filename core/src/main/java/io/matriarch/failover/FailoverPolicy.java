@@ -99,6 +99,18 @@ public final class FailoverPolicy {
                         "it remained leader throughout an aborted leader change");
     }
 
+    /** The leader then needs a new epoch to accept writes: in its own it was a standby leader, whose key another member may take at any time. */
+    public static boolean followsAbortedPromotion(ClusterState state) {
+        return !state.isStandby()
+                && state.change().isEmpty()
+                && state.leader()
+                        .filter(leader -> leader.epoch().isBefore(state.epoch()))
+                        .isPresent()
+                && state.givenUp()
+                        .filter(wal -> !wal.equals(wal.withoutOpenRanges()))
+                        .isPresent();
+    }
+
     /** Who holds the leader key in an epoch after the leader's. */
     public static Optional<InstanceId> heir(ClusterState state, Observations seen) {
         return Confirmation.heir(state, seen);

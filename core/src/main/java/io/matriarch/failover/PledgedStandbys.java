@@ -222,7 +222,7 @@ public final class PledgedStandbys {
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
         return best.isPresent()
                         && standbys.isRevokedBy(noFurtherThan(best.get().getValue()).stream()
-                                .filter(id -> !mayBeClonedPredecessor(id, standbys))
+                                .filter(id -> !mayBeClonedPredecessor(state, seen, old, id, standbys))
                                 .toList())
                 ? best.map(Map.Entry::getKey)
                 : Optional.empty();
@@ -242,7 +242,8 @@ public final class PledgedStandbys {
     }
 
     /** The former primary counts in the old leader's place because it has every commit. A clone from a backup or a standby may have taken those from it. */
-    private boolean mayBeClonedPredecessor(InstanceId id, StandbyRecord standbys) {
+    static boolean mayBeClonedPredecessor(
+            ClusterState state, Observations seen, InstanceId old, InstanceId id, StandbyRecord standbys) {
         return standbys.former().stream().anyMatch(set -> set.standbys().containsAll(List.of(old, id)))
                 && state.instance(id)
                         .filter(member -> member.membership() == Membership.JOINED)

@@ -49,7 +49,17 @@ final class SynchronousStandbys {
 
     /** Whether enough standbys can be asked to pledge, and one of them may lead; asked in vain, they would only be missed. */
     Optional<StoredStandbys> revocable() {
-        return revocableBy(new WalTrust(state, seen).counting(reachable()));
+        return revocableBy(counting());
+    }
+
+    /** One whose WAL position is not known yet reports it when it detaches. */
+    private SortedSet<InstanceId> counting() {
+        var counting = new WalTrust(state, seen).counting(reachable());
+        record().ifPresent(stored ->
+                counting.removeIf(id -> seen.node(id).position().isPresent()
+                        && PledgedStandbys.mayBeClonedPredecessor(
+                                state, seen, leader.instance(), id, stored.record())));
+        return counting;
     }
 
     /** The same whatever their WAL is worth: a damaged standby stops acknowledging like any other. */
@@ -63,11 +73,11 @@ final class SynchronousStandbys {
 
     String arithmetic() {
         var trust = new WalTrust(state, seen);
-        var counting = trust.counting(reachable());
+        var counting = counting();
         var others = reachable().stream()
                 .filter(id -> !counting.contains(id))
                 .map(id -> "%s does not count (%s)"
-                        .formatted(id, trust.objection(id).orElseThrow()))
+                        .formatted(id, trust.objection(id).orElse("it may have been cloned and lack commits")))
                 .toList();
         return others.isEmpty() ? arithmetic(counting) : arithmetic(counting) + "; " + String.join("; ", others);
     }

@@ -90,6 +90,18 @@ final class AdoptionProgressTest {
     }
 
     @Test
+    void aStandbyLeaderThatIsAdoptedWithoutAnUpstreamIsPromotedInANewEpoch() {
+        var last =
+                new LastLeader(instance(2), FOURTH, false, Optional.empty(), GivenUp.nothing(SYSTEM), Optional.empty());
+        apply(Scene.declaration());
+        etcd(held(2, FOURTH));
+        IntStream.rangeClosed(1, 3).forEach(seq -> stopped(seq, 4, "0/5000000", Optional.of(last)));
+
+        assertThat(adoption().leader()).isEqualTo(instance(2));
+        assertThat(adoption().epoch()).isEqualTo(FOURTH.next());
+    }
+
+    @Test
     void nothingIsBootstrappedBeforeTheAgentsOfAKnownClusterHaveReported() {
         apply(Scene.declaration());
         etcd(held(2, FOURTH));

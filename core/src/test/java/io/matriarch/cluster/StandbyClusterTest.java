@@ -188,6 +188,34 @@ class StandbyClusterTest {
         assertThat(((FailoverStarted) scene.recorded().getLast()).to()).isNotEqualTo(instance(1));
     }
 
+    private static Scene promotingTheSecondInPlaceOfTheLeader() {
+        var scene = aStandbyClusterOf(OUTSIDE).hostVanishes(1).commanded(declaredWithoutUpstream());
+        scene.after(Duration.ofSeconds(30)).standbyAt(2, "0/3000000").standbyAt(3, "0/2000000");
+        assertThat(scene.react().state().change().orElseThrow().subject()).isEqualTo(instance(2));
+        return scene;
+    }
+
+    @Test
+    void aSubstituteThatIsReachableAndIsNotPromotedIsReplaced() {
+        var scene = promotingTheSecondInPlaceOfTheLeader().after(Duration.ofMinutes(1));
+        scene.standbyAt(2, "0/3000000").standbyAt(3, "0/2000000").react();
+
+        assertThat(scene.recorded().getLast()).isInstanceOfSatisfying(PromotionStarted.class, again -> {
+            assertThat(again.leader()).isEqualTo(instance(3));
+            assertThat(again.reason()).startsWith("pg-test-2 did not become leader");
+        });
+    }
+
+    @Test
+    void aLeaderThatReturnsWhenAllSubstitutesAreLostIsPromotedInANewEpoch() {
+        var scene = promotingTheSecondInPlaceOfTheLeader().hostVanishes(2).hostVanishes(3);
+        scene.leaseRunsOut().after(Duration.ofMinutes(1)).react();
+        scene.attached(1).standbyAt(1, "0/3000000").react().react();
+
+        assertThat(scene.recorded().getLast()).isInstanceOf(FailoverStarted.class);
+        assertThat(leads(scene, 1).epoch()).isEqualTo(new Epoch(3));
+    }
+
     @Test
     void neitherIsALeaderWaitedForThatStandsStill() {
         var scene = aStandbyClusterOf(OUTSIDE).commanded(declaredWithoutUpstream());

@@ -69,9 +69,16 @@ class PledgedStandbysTest {
         var standbys = StandbyRecord.succeeding(Optional.of(inherited), new Epoch(1), THREE_IS_ENOUGH.current());
         scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
         assertThat(best(standbys)).contains(instance(3));
+        var leader = scene.recorded(standbys, 5).state().leader().orElseThrow();
+        assertThat(FailoverPolicy.revocable(scene.state(), leader, scene.seen(), scene.now()))
+                .isPresent();
 
         scene.happened(new InstanceLost(instance(2), "replaced as primary", AT));
         assertThat(best(standbys)).isEmpty();
+        assertThat(FailoverPolicy.revocable(scene.state(), leader, scene.seen(), scene.now()))
+                .isEmpty();
+        assertThat(FailoverPolicy.pledgeArithmetic(scene.state(), leader, scene.seen(), scene.now()))
+                .contains("pg-test-2 does not count (it may have been cloned");
     }
 
     @Test
