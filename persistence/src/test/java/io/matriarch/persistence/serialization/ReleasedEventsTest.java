@@ -40,6 +40,14 @@ class ReleasedEventsTest {
         return roundTrips(lines);
     }
 
+    /** The optional fields of format 4 that no file in {@code golden} has. */
+    @TestFactory
+    Stream<DynamicTest> anEventOrSnapshotOfFormat4LosesNothing() throws IOException {
+        var lines = Files.readAllLines(Path.of("src/test/resources/released/format-4.jsonl"));
+        assertThat(String.join("", lines)).contains("cluster-state.v7", "\"upstream\"", "\"givenUp\"");
+        return roundTrips(lines);
+    }
+
     private Stream<DynamicTest> roundTrips(List<String> lines) {
         return lines.stream()
                 .map(line -> DynamicTest.dynamicTest(line.substring(0, line.indexOf(',')), () -> {
