@@ -14,6 +14,7 @@ import { connectionString } from "../../main/web/cluster/connection";
 import { layOut, pastNodes } from "../../main/web/cluster/drawing";
 import { withSample } from "../../main/web/cluster/lag";
 import { matches, troubleFirst } from "../../main/web/fleet/health";
+import { capitalized } from "../../main/web/parts/format";
 
 const row = (instance: string, role: Row["role"], state: string): Row => ({
   cluster: "pg",
@@ -150,4 +151,9 @@ test("a connection string brackets IPv6 addresses and encodes names", () => {
     connectionString(["10.0.0.1", "fd00::2"], 5433, { name: "my db", owner: "a@b" }),
     "postgresql://a%40b@10.0.0.1:5433,[fd00::2]:5433/my%20db",
   );
+});
+
+test("a sentence that begins with a name keeps its spelling", () => {
+  assert.equal(capitalized("the primary stopped"), "The primary stopped");
+  assert.equal(capitalized("pg-test-1 stopped"), "pg-test-1 stopped");
 });

@@ -23,6 +23,7 @@ export const timeOfDay = (at: string | number) => new Date(at).toISOString().sli
 /** "failed-over" and "BACKUP_FULL" as words. */
 export const words = (name: string) => name.toLowerCase().replace(/[-_]/g, " ");
 
-export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+/** A name at the start, such as pg-test-1 or pg_rpo, stays as it is. */
+export const capitalized = (text: string) => text.replace(/^[a-z](?![a-z]*[-_\d])/, (first) => first.toUpperCase());
 
 export const byName = new Intl.Collator("en", { numeric: true }).compare;

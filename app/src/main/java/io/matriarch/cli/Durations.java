@@ -8,7 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Durations as people write them: {@code 90s}, {@code 10m}, {@code 1h}, {@code 30d}; a bare number means seconds. */
 final class Durations implements ITypeConverter<Duration> {
 
-    private static final Pattern FORM = Pattern.compile("([0-9]{1,6})(s|m|h|d|)");
+    private static final Pattern FORM = Pattern.compile("([0-9]{1,6})(s|m|min|h|d|)");
 
     /** Deadlines are computed in nanoseconds. */
     private static final long MOST_DAYS = 36_500;
@@ -23,7 +23,7 @@ final class Durations implements ITypeConverter<Duration> {
         return switch (matcher.group(2)) {
             case "d" -> Duration.ofDays(Math.min(number, MOST_DAYS));
             case "h" -> Duration.ofHours(number);
-            case "m" -> Duration.ofMinutes(number);
+            case "m", "min" -> Duration.ofMinutes(number);
             default -> Duration.ofSeconds(number);
         };
     }

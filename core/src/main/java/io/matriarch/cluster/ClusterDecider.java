@@ -511,7 +511,7 @@ public final class ClusterDecider {
         if (command.candidate().isPresent() || standbys.isEmpty()) {
             return refused(new Refusal.NoCandidate(List.of(
                     command.candidate().isPresent()
-                            ? "with pg_rpo 0 a failover always promotes the most advanced standby; use `matriarch switchover` to choose the candidate"
+                            ? "with pg_rpo 0 a failover always promotes the most advanced standby: leave out --candidate, and switch over afterwards, or add --force to accept a loss"
                             : FailoverPolicy.pledgeArithmetic(state, leader, seen, now))));
         }
         var operation = ids.next();

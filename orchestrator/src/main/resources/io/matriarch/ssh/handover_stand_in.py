@@ -30,11 +30,21 @@ READS = ("replica", "read-only", "sync", "synchronous", "quorum", "async", "asyn
 CHECKS = (*ROLES, *READS, "read-only-quorum", "health", "readiness", "pooled/read-only", "pooled/replica")
 
 
+def has_ipv6() -> bool:
+    """getaddrinfo offers the IPv6 wildcard also where the kernel has no IPv6."""
+    try:
+        socket.socket(socket.AF_INET6).close()
+    except OSError:
+        return False
+    return True
+
+
 def listen_address(rest: "Json") -> "tuple[socket.AddressFamily, tuple[str, int]]":
     """Patroni prefers IPv6 for a wildcard."""
     host, port = str(rest["listen"]).rsplit(":", 1)
     found = socket.getaddrinfo(host.strip("[]*") or None, port, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE)
-    family, _, _, _, address = max(found, key=lambda one: one[0] == socket.AF_INET6)
+    preferred = socket.AF_INET6 if has_ipv6() else socket.AF_INET
+    family, _, _, _, address = max(found, key=lambda one: one[0] == preferred)
     return family, (str(address[0]), int(port))
 
 
