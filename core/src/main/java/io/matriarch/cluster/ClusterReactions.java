@@ -77,10 +77,18 @@ public final class ClusterReactions {
             case MANAGED ->
                 ofSite(state, seen, now, ids, SiteProgress::recordOfHosts)
                         .or(() -> AdoptionProgress.react(state, seen, now))
-                        .or(() -> MajorUpgradeProgress.react(state, seen, now, ids))
-                        .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
-                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).besideSiteSwitch());
+                        .orElseGet(() -> new ClusterReactions(state, seen, now, ids, false).ofOrchestrator());
         };
+    }
+
+    /** Jobs keep their deadlines while another operation holds up everything else. */
+    private Reaction ofOrchestrator() {
+        var reaction = MajorUpgradeProgress.react(state, seen, now, ids)
+                .or(() -> ofSite(state, seen, now, ids, SiteProgress::events))
+                .orElseGet(this::besideSiteSwitch);
+        return reaction.events().isEmpty() && !isCalm(state)
+                ? new Reaction(IntegrityProgress.ofJobs(state, seen, now), reaction.needs())
+                : reaction;
     }
 
     /** The next step of an agent that holds the decider key. */

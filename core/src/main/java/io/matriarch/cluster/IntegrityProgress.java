@@ -35,9 +35,14 @@ final class IntegrityProgress {
                         .forEach(gap -> events.add(new ArchiveGapFound(instance.id(), gap, now)));
             }
         }
-        JobOperation.in(DecisionContext.preview(state, seen, now))
-                .forEach(job -> job.event().ifPresent(events::add));
+        events.addAll(ofJobs(state, seen, now));
         return events;
+    }
+
+    static List<ClusterEvent> ofJobs(ClusterState state, Observations seen, Instant now) {
+        return JobOperation.in(DecisionContext.preview(state, seen, now))
+                .flatMap(job -> job.event().stream())
+                .toList();
     }
 
     private static boolean isRecorded(ClusterState state, ArchiveHealth.Gap gap) {

@@ -216,7 +216,12 @@ final class OfflineUpgrade {
     /** Also after a rollback was cancelled. */
     List<ClusterEvent> starting() {
         var leader = leader().instance();
-        if (!UpgradeRollback.wasStarted(upgrade) && mayBeReplaced()) {
+        if (UpgradeRollback.wasStarted(upgrade) && mayBeReplaced()) {
+            var replacement = new UpgradeRollback(context, upgrade).withoutLostPrimary();
+            if (replacement.isPresent()) {
+                return replacement.get();
+            }
+        } else if (mayBeReplaced()) {
             return replaceLeader(
                     standbys(),
                     "%s became unreachable before it had acknowledged a commit on PostgreSQL %s"

@@ -271,6 +271,40 @@ final class UpgradeRollback {
                 });
     }
 
+    /**
+     * After a cancellation whose primary was lost before it acquired the leader key. No failover could replace it, because etcd has no
+     * synchronous set of its epoch. The standbys of its last set have every commit, and are still stopped.
+     *
+     * @return no event while its lease runs; empty if those standbys do not prove it
+     */
+    Optional<List<ClusterEvent>> withoutLostPrimary() {
+        var intact = context.members(id -> !id.equals(fallback())
+                && offline.stopped(id).flatMap(PostgresReport::position).isPresent()
+                && seen.node(id).storage().damage().isEmpty());
+        var isCovered = seen.recordedEpoch().isBefore(state.epoch())
+                && JournalGap.lastHolder(seen).filter(leader().value()::equals).isPresent()
+                && seen.standbysOf(seen.recordedEpoch())
+                        .filter(stored -> stored.record().isRevokedBy(intact))
+                        .isPresent();
+        return newestUpgraded()
+                .filter(id -> isCovered
+                        && intact.contains(id)
+                        && state.instance(id).orElseThrow().spec().mayLead())
+                .map(id -> {
+                    if (!(seen.key() instanceof LeaderKey.Absent)) {
+                        return List.of();
+                    }
+                    var start = startOn(id)
+                            .hold(List.of(leader()))
+                            .at(
+                                    now,
+                                    "%s is unreachable; starting %s on PostgreSQL %s"
+                                            .formatted(leader(), id, plan.to()));
+                    var others = context.members(other -> !other.equals(fallback()));
+                    return offline.withStandbys(start, LostHosts.synchronousAmong(state, id, others));
+                });
+    }
+
     /** Goes on with the hosts that answer: with the fallback if it is among them, else with the new version. */
     Optional<Ending> force() {
         var reachable = context.members(id -> !context.isLost(id));
@@ -335,8 +369,11 @@ final class UpgradeRollback {
     }
 
     private UpgradeMove returnTo(InstanceId id) {
+        return startOn(id).as(context.ids().next());
+    }
+
+    private UpgradeMove startOn(InstanceId id) {
         return new UpgradeMove(state, UpgradePhase.STARTING)
-                .as(context.ids().next())
                 .inNextEpoch(seen)
                 .hold(List.of(fallback()))
                 .ledBy(

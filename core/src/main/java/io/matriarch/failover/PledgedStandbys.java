@@ -276,7 +276,6 @@ public final class PledgedStandbys {
         if (instance.flatMap(InstanceState::task).isPresent()) {
             return Optional.of("has a task in progress");
         }
-        // The recorded inputs of a decision have no upgrade, so its fallback is known by its data.
         if (seen.node(id).isOfAnotherSystem(state)) {
             return Optional.of("has the data of another major version or cluster");
         }

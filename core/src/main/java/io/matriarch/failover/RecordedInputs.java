@@ -63,7 +63,11 @@ public final class RecordedInputs {
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
                 Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
                 SyncPolicy.of(state.settings()).nodeCount(),
-                state.givenUp().filter(_ -> state.change().isPresent()));
+                state.givenUp()
+                        .filter(_ -> state.change().isPresent() || FailoverPolicy.followsAbortedPromotion(state)),
+                state.majorUpgrade()
+                        .filter(upgrade ->
+                                state.change().isPresent() && !upgrade.held().isEmpty()));
     }
 
     private static InstanceState withoutSettings(InstanceState instance) {
@@ -115,7 +119,7 @@ public final class RecordedInputs {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                inputs.majorUpgrade(),
                 Optional.empty(),
                 inputs.givenUp(),
                 Optional.empty());

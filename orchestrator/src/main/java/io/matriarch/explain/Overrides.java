@@ -162,7 +162,8 @@ public record Overrides(
                 inputs.observed(),
                 Optional.of(zones.on(inputs.zones().orElse(ZonePolicy.NONE))),
                 inputs.syncNodeCount(),
-                inputs.givenUp());
+                inputs.givenUp(),
+                inputs.majorUpgrade());
     }
 
     private InstanceState tagged(InstanceState instance) {

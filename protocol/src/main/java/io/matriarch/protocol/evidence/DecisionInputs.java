@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
+import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.Epoch;
@@ -26,7 +27,8 @@ import java.util.Optional;
  * @param request set where an operator asked for the change
  * @param zones absent where zones have no effect
  * @param syncNodeCount {@code pg_sync_node_count}, where it is declared
- * @param givenUp the WAL that earlier decisions have given up; recorded only with {@code change}
+ * @param givenUp the WAL that earlier decisions have given up; recorded only with {@code change}, and after an aborted promotion
+ * @param majorUpgrade recorded only with {@code change}, while it keeps a member stopped
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record DecisionInputs(
@@ -45,13 +47,14 @@ public record DecisionInputs(
         Observed observed,
         Optional<ZonePolicy> zones,
         Optional<Integer> syncNodeCount,
-        Optional<GivenUp> givenUp) {
+        Optional<GivenUp> givenUp,
+        Optional<MajorUpgrade> majorUpgrade) {
 
     public DecisionInputs {
         instances = List.copyOf(instances);
     }
 
-    /** Without WAL that was given up. */
+    /** Without WAL that was given up, and without a major upgrade. */
     public DecisionInputs(
             Duration rto,
             long rpoBytes,
@@ -84,6 +87,7 @@ public record DecisionInputs(
                 observed,
                 zones,
                 syncNodeCount,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -58,8 +59,12 @@ record Election(
                 .findFirst();
     }
 
-    /** Where the event says of somebody that it lacks less than was known, or something of one of whom nobody knows what it has. */
-    Optional<String> understated(List<CandidateVerdict> candidates) {
+    /**
+     * Where the event says of somebody that it lacks less than was known, or something of one of whom nobody knows what it has.
+     *
+     * @param readable where the damaged WAL of an instance ends, which its agent knows also if the server reports no position
+     */
+    Optional<String> understated(List<CandidateVerdict> candidates, Function<InstanceId, Optional<Lsn>> readable) {
         for (var verdict : candidates) {
             var id = verdict.instance();
             var lag = verdict.lagBytes();
@@ -67,7 +72,10 @@ record Election(
                 return Optional.of("%s is recorded as lagging by %d bytes, but it was on a timeline long before %s"
                         .formatted(id, lag.get(), timeline));
             }
-            var least = mustHave.orElseGet(this::mostKnown).bytesAheadOf(shared(id));
+            var has = readable.apply(id)
+                    .map(end -> isOnAnOlderTimeline(id) ? end.min(forkedAt) : end)
+                    .orElseGet(() -> shared(id));
+            var least = mustHave.orElseGet(this::mostKnown).bytesAheadOf(has);
             if (lag.isPresent() && lag.get() < least) {
                 return Optional.of("%s is recorded as lagging by %d bytes, but was known to lag by %d"
                         .formatted(id, lag.get(), least));

@@ -337,7 +337,12 @@ final class TheBestIsPromoted implements Checker {
         return election.complaint()
                 .or(() -> choice.planned() || !knowsWhereItBegan(leader, orchestrator)
                         ? Optional.empty()
-                        : election.understated(choice.candidates()));
+                        : election.understated(
+                                choice.candidates(),
+                                id -> Optional.ofNullable(words.get(id))
+                                        .flatMap(word -> word.report().storage())
+                                        .flatMap(StorageReport::damage)
+                                        .flatMap(WalDamage::readable)));
     }
 
     /**

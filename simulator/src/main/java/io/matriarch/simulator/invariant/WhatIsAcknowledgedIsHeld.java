@@ -3,6 +3,7 @@ package io.matriarch.simulator.invariant;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -91,6 +92,13 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             case WorkBegun(var instance, ServerWork.Count count, var _) -> onCount(atNanos, instance, count);
             case BecameWritable(var instance, var _, var _, var _) -> {
                 writable.add(instance);
+                if (scene.journal()
+                        .filter(state -> state.lifecycle() == Lifecycle.REMOVED)
+                        .isPresent()) {
+                    // After an aborted release Patroni promotes by its own synchronous set.
+                    record = null;
+                    told.clear();
+                }
                 if (instance.equals(forced) || waitsForNobody()) {
                     // What it lacks is lost: because an operator wanted it so, or within pg_rpo.
                     last = null;
