@@ -104,6 +104,7 @@ record WalTrust(ClusterState state, Observations seen) {
         var received = seen.node(damaged).postgres().flatMap(Changes::endOf);
         return received.isPresent()
                 && lost(damaged).isEmpty()
+                && missingData(damaged).isEmpty()
                 && standbys.stream()
                         .filter(id -> objection(id).isEmpty()
                                 && state.instance(id).orElseThrow().spec().mayLead())

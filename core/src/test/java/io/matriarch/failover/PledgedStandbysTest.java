@@ -91,6 +91,9 @@ class PledgedStandbysTest {
     void theDataOfAnotherClusterSayNothingOfWhatWasAcknowledged() {
         scene.pledgedAt(2, "0/3000600").pledgedWithForeignDataAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).isEmpty();
+        var leader = scene.recorded(BOTH_NEEDED, 5).state().leader().orElseThrow();
+        assertThat(FailoverPolicy.revocable(scene.state(), leader, scene.seen(), scene.now()))
+                .isEmpty();
     }
 
     @Test

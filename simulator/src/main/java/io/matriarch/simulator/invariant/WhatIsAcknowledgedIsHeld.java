@@ -10,6 +10,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -143,6 +144,10 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         }
         if (event instanceof StandbySetChosen chosen && chosen.standbys().isEmpty()) {
             alone.add(chosen.epoch());
+        } else if (event instanceof MajorUpgradeAdvanced advanced
+                && advanced.primary().isPresent()
+                && scene.journal().orElseThrow().standbys().isEmpty()) {
+            alone.add(advanced.epoch());
         } else if (event instanceof FailoverStarted started
                 && started.standbys().equals(Optional.of(StandbySet.NONE))
                 && (started.from().equals(Optional.of(started.to()))
