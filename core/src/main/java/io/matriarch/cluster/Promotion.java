@@ -10,11 +10,12 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.PromotionStarted;
-import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -64,7 +65,7 @@ final class Promotion {
         }
         var why = isLost(state, seen, change.to(), now)
                 ? Optional.of("%s is unreachable and has not been promoted".formatted(change.to()))
-                : failure.filter(_ -> outlastsItsTimeout(state, seen, change));
+                : failure.filter(_ -> outlastsItsTimeout(state, seen, change) && hasHadItsTurn(state, change, now));
         return why.flatMap(reason -> substitute(state, seen, change.to())
                 .map(chosen -> new PromotionStarted(
                         change.operation(),
@@ -73,6 +74,14 @@ final class Promotion {
                         change.upstream().get(),
                         reason,
                         now)));
+    }
+
+    /** Each attempt spends an epoch and a timeline number, so each lasts longer than the one before. */
+    private static boolean hasHadItsTurn(ClusterState state, LeadershipChange.Failover change, Instant now) {
+        var attempts =
+                change.epoch().value() - state.leader().orElseThrow().epoch().value();
+        return !now.isBefore(
+                change.startedAt().plus(Timings.of(state.settings()).promotion().multipliedBy(attempts)));
     }
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
@@ -92,7 +101,7 @@ final class Promotion {
                 && !now.isBefore(seen.startedAt().plus(timings.promotion()));
     }
 
-    /** The member with the most WAL other than {@code wanted}, while etcd shows that no promotion has begun. */
+    /** The next member after {@code wanted} in the order of their WAL, or else the first, while etcd shows that no promotion has begun. */
     private static Optional<InstanceId> substitute(ClusterState state, Observations seen, InstanceId wanted) {
         var leader = state.leader().orElseThrow();
         if (state.paused() || seen.key() instanceof LeaderKey.Unknown || hasBegun(leader, seen)) {
@@ -104,11 +113,23 @@ final class Promotion {
                 Long.MAX_VALUE,
                 false,
                 false);
-        var all = CandidateRanking.of(state, leader, seen, bar);
-        var others = all.verdicts().stream()
-                .filter(verdict -> !verdict.instance().equals(wanted))
-                .toList();
-        return new CandidateRanking(others, all.lastResorts()).best().map(CandidateVerdict::instance);
+        var order = bestFirst(CandidateRanking.of(state, leader, seen, bar));
+        return order.isEmpty()
+                ? Optional.empty()
+                : Optional.of(order.get((order.indexOf(wanted) + 1) % order.size()))
+                        .filter(next -> !next.equals(wanted));
+    }
+
+    private static List<InstanceId> bestFirst(CandidateRanking ranking) {
+        var order = new ArrayList<InstanceId>();
+        var left = new ArrayList<>(ranking.verdicts());
+        var best = ranking.best();
+        while (best.isPresent()) {
+            order.add(best.get().instance());
+            left.remove(best.get());
+            best = new CandidateRanking(left, ranking.lastResorts()).best();
+        }
+        return order;
     }
 
     private static boolean hasBegun(Leadership leader, Observations seen) {

@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
+import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -9,6 +10,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.MajorUpgradeEnded;
@@ -25,7 +27,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The rollback of a major upgrade to its fallback. The upgraded members only stop until the fallback runs as primary, so the rollback
@@ -275,34 +279,49 @@ final class UpgradeRollback {
      * After a cancellation whose primary was lost before it acquired the leader key. No failover could replace it, because etcd has no
      * synchronous set of its epoch. The standbys of its last set have every commit, and are still stopped.
      *
-     * @return no event while its lease runs; empty if those standbys do not prove it
+     * @return no event while its lease may run; empty if those standbys do not prove it
      */
     Optional<List<ClusterEvent>> withoutLostPrimary() {
-        var intact = context.members(id -> !id.equals(fallback())
-                && offline.stopped(id).flatMap(PostgresReport::position).isPresent()
-                && seen.node(id).storage().damage().isEmpty());
-        var isCovered = seen.recordedEpoch().isBefore(state.epoch())
-                && JournalGap.lastHolder(seen).filter(leader().value()::equals).isPresent()
-                && seen.standbysOf(seen.recordedEpoch())
-                        .filter(stored -> stored.record().isRevokedBy(intact))
-                        .isPresent();
-        return newestUpgraded()
-                .filter(id -> isCovered
-                        && intact.contains(id)
-                        && state.instance(id).orElseThrow().spec().mayLead())
-                .map(id -> {
-                    if (!(seen.key() instanceof LeaderKey.Absent)) {
-                        return List.of();
-                    }
-                    var start = startOn(id)
-                            .hold(List.of(leader()))
-                            .at(
-                                    now,
-                                    "%s is unreachable; starting %s on PostgreSQL %s"
-                                            .formatted(leader(), id, plan.to()));
-                    var others = context.members(other -> !other.equals(fallback()));
-                    return offline.withStandbys(start, LostHosts.synchronousAmong(state, id, others));
-                });
+        if (seen.key() instanceof LeaderKey.Unknown) {
+            return Optional.of(List.<ClusterEvent>of())
+                    .filter(_ -> !context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT));
+        }
+        return seen.standbysOf(seen.recordedEpoch())
+                .filter(_ -> seen.recordedEpoch().isBefore(state.epoch())
+                        && JournalGap.lastHolder(seen).equals(Optional.of(leader().value())))
+                .flatMap(stored -> withEveryCommit(stored.record()))
+                .map(id -> seen.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
+    }
+
+    private Optional<InstanceId> withEveryCommit(StandbyRecord record) {
+        var timeline = Optional.of(state.leader().orElseThrow().timeline());
+        var ends = new TreeMap<InstanceId, Lsn>();
+        for (var id : record.current().standbys()) {
+            offline.stopped(id)
+                    .filter(server -> server.timeline().equals(timeline)
+                            && FailoverPolicy.objectionToWal(state, seen, id).isEmpty())
+                    .flatMap(PostgresReport::position)
+                    .ifPresent(end -> ends.put(id, end));
+        }
+        return ends.entrySet().stream()
+                .filter(standby -> state.instance(standby.getKey())
+                        .filter(member -> member.spec().mayLead())
+                        .isPresent())
+                .max(Map.Entry.comparingByValue())
+                .filter(best -> record.former().isEmpty()
+                        && record.isRevokedBy(ends.entrySet().stream()
+                                .filter(other -> best.getValue().isAtLeast(other.getValue()))
+                                .map(Map.Entry::getKey)
+                                .toList()))
+                .map(Map.Entry::getKey);
+    }
+
+    private List<ClusterEvent> replacingPrimaryBy(InstanceId id) {
+        var start = startOn(id)
+                .hold(List.of(leader()))
+                .at(now, "%s is unreachable; starting %s on PostgreSQL %s".formatted(leader(), id, plan.to()));
+        var others = context.members(other -> !other.equals(fallback()));
+        return offline.withStandbys(start, LostHosts.synchronousAmong(state, id, others));
     }
 
     /** Goes on with the hosts that answer: with the fallback if it is among them, else with the new version. */

@@ -144,6 +144,7 @@ final class AsyncFailover implements FailoverRule {
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
         if (FailoverPolicy.followsAbortedPromotion(state)
+                && hasNobodyElseLed()
                 && seen.node(leader.instance()).isRunningStandby()) {
             var others = rank(now.minus(timings.silence()), lastKnownEnd(), mayLackBytes(), false);
             if (!hasFailedToBePromoted() || others.best().isEmpty()) {
@@ -164,6 +165,11 @@ final class AsyncFailover implements FailoverRule {
                                 .formatted(unhealthy.what()),
                 evidence(unhealthy),
                 Need.LEADER_KEY);
+    }
+
+    private boolean hasNobodyElseLed() {
+        return !(seen.key() instanceof LeaderKey.Unknown)
+                && (!leader.epoch().isBefore(seen.recordedEpoch()) || seen.isHeldBy(leader.instance()));
     }
 
     /** Why the leader is waited for no longer. A restart takes its time, and a full disk is waited for until a greedy query has ended. */

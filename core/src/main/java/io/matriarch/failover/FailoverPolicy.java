@@ -135,6 +135,11 @@ public final class FailoverPolicy {
         return new SynchronousStandbys(state, leader, seen, Timings.of(state.settings()), now).arithmetic();
     }
 
+    /** Why the WAL of that member proves nothing about the commits that it has acknowledged. */
+    public static Optional<String> objectionToWal(ClusterState state, Observations seen, InstanceId member) {
+        return new WalTrust(state, seen).objection(member);
+    }
+
     /** The evidence for a suspicion, as the leader looks now. */
     public static List<Evidence> evidenceOf(
             Leadership leader, LeaderCondition condition, Observations seen, Instant now) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -204,6 +205,17 @@ class StandbyClusterTest {
             assertThat(again.leader()).isEqualTo(instance(3));
             assertThat(again.reason()).startsWith("pg-test-2 did not become leader");
         });
+    }
+
+    @Test
+    void aLeaderThatReturnsAfterASubstituteHasHadTheKeyIsNotPreferred() {
+        var scene = promotingTheSecondInPlaceOfTheLeader();
+        var begun = scene.state().change().orElseThrow();
+        scene.happened(new FailoverAbandoned(begun.operation(), begun.epoch(), instance(2), "lost", scene.now()));
+        scene.leaderKeyHeldBy(2, begun.epoch()).hostVanishes(2).leaseRunsOut().after(Duration.ofMinutes(1));
+        scene.attached(1).standbyAt(1, "0/3000000").standbyAt(3, "0/4000000").react();
+
+        assertThat(scene.state().change().map(LeadershipChange::subject)).isNotEqualTo(Optional.of(instance(1)));
     }
 
     @Test

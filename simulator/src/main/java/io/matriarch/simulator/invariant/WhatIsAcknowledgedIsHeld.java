@@ -7,6 +7,7 @@ import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStep;
@@ -54,6 +55,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     /** The epochs for which the journal has had the empty set, with {@code pg_sync_strict: false}. */
     private final Set<Epoch> alone = new HashSet<>();
 
+    private boolean patroniRuns;
     private @Nullable StandbyRecord record;
     private @Nullable WriteAcknowledged last;
 
@@ -76,6 +78,11 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     public void on(long atNanos, Happening happening) {
         if (happening instanceof EventPersisted persisted) {
             noteAlone(persisted.event());
+            if (persisted.event() instanceof HandoverProgressed progress) {
+                patroniRuns |= progress.step() == HandoverStep.START_PATRONI;
+            } else if (persisted.event() instanceof ClusterRegistered) {
+                patroniRuns = false;
+            }
         }
         switch (happening) {
             case WriteAcknowledged write -> {
@@ -93,9 +100,10 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             case WorkBegun(var instance, ServerWork.Count count, var _) -> onCount(atNanos, instance, count);
             case BecameWritable(var instance, var _, var _, var _) -> {
                 writable.add(instance);
-                if (scene.journal()
-                        .filter(state -> state.lifecycle() == Lifecycle.REMOVED)
-                        .isPresent()) {
+                if (patroniRuns
+                        && scene.journal()
+                                .filter(state -> state.lifecycle() == Lifecycle.REMOVED)
+                                .isPresent()) {
                     // After an aborted release Patroni promotes by its own synchronous set.
                     record = null;
                     told.clear();
