@@ -216,6 +216,10 @@ public final class ClusterReactions {
     }
 
     private Reaction withLeader(Leadership leader) {
+        var recorded = StandbyChoice.fromEtcd(state, leader, seen, now);
+        if (recorded.isPresent()) {
+            return Reaction.of(recorded.get());
+        }
         var timings = Timings.of(state.settings());
         var condition = conditionOf(leader);
         var events = new ArrayList<ClusterEvent>();

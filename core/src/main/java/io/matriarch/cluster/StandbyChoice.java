@@ -4,7 +4,9 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
+import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Zones;
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
@@ -34,6 +36,23 @@ final class StandbyChoice {
         }
         return Optional.of(new StandbySetChosen(
                 state.leader().orElseThrow().epoch(), wanted, reason(state, wanted.standbys(), available, there), now));
+    }
+
+    /**
+     * A decider may start from a state that lacks the last choice. Its empty set would let the primary go on alone without a decision, so it
+     * takes over the set that etcd has before it first hears the primary.
+     */
+    static Optional<ClusterEvent> fromEtcd(ClusterState state, Leadership leader, Observations seen, Instant now) {
+        if (!state.standbys().isEmpty()
+                || !state.isQuorum()
+                || seen.node(leader.instance()).report().isPresent()
+                || SyncPolicy.of(state.settings()).strict()) {
+            return Optional.empty();
+        }
+        return seen.standbysOf(leader.epoch())
+                .map(stored -> stored.record().current())
+                .filter(set -> !set.isEmpty() && state.instances().keySet().containsAll(set.standbys()))
+                .map(set -> new StandbySetChosen(leader.epoch(), set, "etcd records this set", now));
     }
 
     /** A standby whose agent is unreachable may still acknowledge, and is kept for as long as the primary shows that it does. */
