@@ -58,6 +58,7 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                         attempts));
         var primary = server.filter(found -> found.primary() ? link.isReplacedBy(found) : link.mayRelayLastWal(found))
                 .or(link::primary)
+                .or(() -> server.filter(found -> hasLastWal(found, record(turn.pledge, turn.config))))
                 .filter(_ -> !isWritableSite(turn));
         var writable = Stream.concat(
                         link.writable.stream(),
@@ -120,6 +121,17 @@ record SiteLink(SortedMap<String, Host> hosts, Optional<PeerServer> primary, Opt
                                 && attempts(last.address()) == ATTEMPTS
                                 && servers().noneMatch(now -> now.address().equals(last.address())))
                         .isPresent();
+    }
+
+    /** An agent that has started since the other site was demoted knows no primary of it, and may still lack the end of its WAL. */
+    private static boolean hasLastWal(PeerServer server, SiteRecord own) {
+        return server.record()
+                .flatMap(SiteRecord::token)
+                .filter(token -> own.role() == SiteRole.STANDBY
+                        && token.generation() > own.generation()
+                        && token.timeline().equals(server.timeline())
+                        && server.position().isAtLeast(token.end()))
+                .isPresent();
     }
 
     private int attempts(NodeAddress address) {
