@@ -143,7 +143,7 @@ final class AsyncFailover implements FailoverRule {
      */
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
-        if (FailoverPolicy.followsAbortedPromotion(state)
+        if (Confirmation.followsAbortedPromotion(state)
                 && hasNobodyElseLed()
                 && seen.node(leader.instance()).isRunningStandby()) {
             var others = rank(now.minus(timings.silence()), lastKnownEnd(), mayLackBytes(), false);

@@ -66,6 +66,17 @@ final class Confirmation {
         return heir(state, seen).filter(holder -> !holder.equals(leader.instance()));
     }
 
+    static boolean followsAbortedPromotion(ClusterState state) {
+        return !state.isStandby()
+                && state.change().isEmpty()
+                && state.leader()
+                        .filter(leader -> leader.epoch().isBefore(state.epoch()))
+                        .isPresent()
+                && state.givenUp()
+                        .filter(wal -> !wal.equals(wal.withoutOpenRanges()))
+                        .isPresent();
+    }
+
     /** Who holds the leader key in an epoch after the leader's. */
     static Optional<InstanceId> heir(ClusterState state, Observations seen) {
         return switch (seen.key()) {

@@ -101,14 +101,7 @@ public final class FailoverPolicy {
 
     /** The leader then needs a new epoch to accept writes: in its own it was a standby leader, whose key another member may take at any time. */
     public static boolean followsAbortedPromotion(ClusterState state) {
-        return !state.isStandby()
-                && state.change().isEmpty()
-                && state.leader()
-                        .filter(leader -> leader.epoch().isBefore(state.epoch()))
-                        .isPresent()
-                && state.givenUp()
-                        .filter(wal -> !wal.equals(wal.withoutOpenRanges()))
-                        .isPresent();
+        return Confirmation.followsAbortedPromotion(state);
     }
 
     /** Who holds the leader key in an epoch after the leader's. */

@@ -63,8 +63,7 @@ public final class RecordedInputs {
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
                 Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
                 SyncPolicy.of(state.settings()).nodeCount(),
-                state.givenUp()
-                        .filter(_ -> state.change().isPresent() || FailoverPolicy.followsAbortedPromotion(state)),
+                state.givenUp().filter(_ -> state.change().isPresent() || Confirmation.followsAbortedPromotion(state)),
                 state.majorUpgrade()
                         .filter(upgrade ->
                                 state.change().isPresent() && !upgrade.held().isEmpty()));
