@@ -60,7 +60,7 @@ record Election(
     }
 
     /**
-     * Where the event says of somebody that it lacks less than was known, or something of one of whom nobody knows what it has.
+     * A complaint if the event understates the lag of a candidate, or gives a lag that the reports cannot show.
      *
      * @param readable where the damaged WAL of an instance ends, which its agent knows also if the server reports no position
      */
