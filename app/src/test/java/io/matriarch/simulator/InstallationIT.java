@@ -99,7 +99,10 @@ final class InstallationIT {
         var named = new ArrayList<>(metricsIn(String.join(" ", rules) + " " + String.join(" ", queries)));
         // It has a series for each webhook, and the demo has none.
         assertThat(named.remove("matriarch_webhook_failing_seconds")).isTrue();
+        // The metric of overdue operations has a series only while one runs.
+        assertThat(demo.run("switchover", "pg-demo", "--at", "+90min").exit()).isZero();
         Eventually.asserting(LIMIT, () -> assertThat(served()).containsAll(named));
+        assertThat(demo.run("abort", "pg-demo", "schedule").exit()).isZero();
         for (var query : queries) {
             var asked = query.replace("$cls", "pg-demo").replace("$__rate_interval", "1m");
             eventually(() -> !prometheus.ask(asked).isEmpty());
