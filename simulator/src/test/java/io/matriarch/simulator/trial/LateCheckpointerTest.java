@@ -24,6 +24,9 @@ class LateCheckpointerTest {
     private static final Duration LATE = Duration.ofSeconds(6);
     private static final Duration IN_TIME = Duration.ofMillis(500);
 
+    /** The seed of two sites draws further faults, which can hide a late checkpointer. */
+    private static final int SITE_SEEDS = 6;
+
     private final List<String> unprotected = new ArrayList<>();
 
     /** Each epoch of each cluster in which commits have waited for standbys that etcd relies on. */
@@ -52,8 +55,13 @@ class LateCheckpointerTest {
         var plan = ((PlanReading.Read) PlanFile.read(path, text)).plan();
 
         try (var trial = new Trial(AkkaRuntime.create(), this::watch)) {
-            trial.run(
-                    TrialSettings.defaults(Calibration.shipped()).of(plan), plan.plan(), 1, History.Precision.MOMENTS);
+            for (var seed = 1; seed <= (plan.plan().hasTwoSites() ? SITE_SEEDS : 1); seed++) {
+                trial.run(
+                        TrialSettings.defaults(Calibration.shipped()).of(plan),
+                        plan.plan(),
+                        seed,
+                        History.Precision.MOMENTS);
+            }
         }
 
         assertThat(unprotected).isEmpty();
