@@ -198,6 +198,23 @@ public record NodeView(
                 changes.fenced());
     }
 
+    /** With what its agent saw before this decider began. */
+    public NodeView withWalUnchangedSince(Instant since) {
+        return new NodeView(
+                contact,
+                report,
+                reportedAt,
+                lastEnd,
+                trail,
+                stoppedSince,
+                lastWellAt,
+                lastHeldAt,
+                streamingSeenAt,
+                fencedAt,
+                step,
+                new Changes(Optional.of(since), changes.healthAt(), changes.fencedSinceReport(), changes.highest()));
+    }
+
     public NodeView doing(String what) {
         return new NodeView(
                 contact,

@@ -20,7 +20,7 @@ public final class WalProgress {
         return Changes.isProgress(before, end);
     }
 
-    /** For how long there has been none, counted from when this orchestrator could have seen any. */
+    /** For how long there has been none. The time before this decider began counts once it has watched for the tolerance, if the primary's agent accounts for it. */
     static Duration absentFor(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         var primary = seen.node(leader.instance());
         // Its agent says that commits hang only when they have for that long.
@@ -28,7 +28,12 @@ public final class WalProgress {
                 ? primary.lastWellAt().map(at -> at.minus(timings.tolerance()))
                 : primary.lastWellAt();
         var moved = state.instances().keySet().stream().flatMap(id -> seen.node(id).changes().walAt().stream());
-        var last = Stream.of(moved, well.stream(), Stream.of(seen.startedAt(), leader.since()))
+        var watched = primary.changes()
+                .walAt()
+                .filter(_ -> primary.reportedAfter(seen.startedAt())
+                        && !now.isBefore(seen.startedAt().plus(timings.tolerance())))
+                .orElse(seen.startedAt());
+        var last = Stream.of(moved, well.stream(), Stream.of(watched, leader.since()))
                 .flatMap(moments -> moments)
                 .max(Comparator.naturalOrder())
                 .orElse(now);

@@ -7,6 +7,7 @@ import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.MemberReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,8 @@ final class MemberLink {
 
     private Optional<AgentReport> unsent = Optional.empty();
     private List<ToAgent> delivered = List.of();
+    private Optional<Lsn> endOfWal = Optional.empty();
+    private long walChangedAt;
     private long deliveredAt;
     private long reportsRequested;
     private long reportRevision;
@@ -37,6 +40,7 @@ final class MemberLink {
         this.host = host;
         this.protocol = protocol;
         this.process = process;
+        walChangedAt = host.ticker().nanos();
     }
 
     void seen(DeciderView view, OwnView own) {
@@ -79,6 +83,12 @@ final class MemberLink {
     }
 
     void reported(OwnView own) {
+        var end = own.report().postgres().position();
+        // The leader of a standby cluster is healthy without new WAL, because its upstream may be idle.
+        if (end.isPresent() && (!end.equals(endOfWal) || own.report().holdsAsStandby())) {
+            endOfWal = end;
+            walChangedAt = host.ticker().nanos();
+        }
         unsent = Optional.of(own.report()).filter(_ -> decider.isPresent());
         send();
     }
@@ -88,7 +98,8 @@ final class MemberLink {
         if (sending || unsent.isEmpty() || decider.isEmpty()) {
             return;
         }
-        var report = new MemberReport(process, needsDecider, unsent.get());
+        var unchangedFor = Duration.ofNanos(host.ticker().nanos() - walChangedAt);
+        var report = new MemberReport(process, needsDecider, unsent.get(), Optional.of(unchangedFor));
         unsent = Optional.empty();
         sending = true;
         host.etcd()

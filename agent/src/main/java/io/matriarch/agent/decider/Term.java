@@ -152,6 +152,10 @@ final class Term {
                                 host.ticker().nanos()));
                 host.heard(report.report());
                 known = AgentReactions.reported(state, known, report.report(), now);
+                if (last == null && report.walUnchangedFor().isPresent()) {
+                    var since = now.minus(report.walUnchangedFor().get());
+                    known = known.with(id, node -> node.withWalUnchangedSince(since));
+                }
             } else if (last != null
                     && sentAt - last.atNanos() > patience.toNanos()
                     && known.node(id).isAttached()) {
