@@ -77,10 +77,15 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                         context.now(),
                         "putting the data of PostgreSQL %s back: %s"
                                 .formatted(upgrade.plan().to(), LostHosts.word(context)));
+        var reachable = others.stream()
+                .filter(id -> context.seen().node(id).word().isPresent())
+                .toList();
+        var mayBeAlone = reachable.stream()
+                .anyMatch(id -> LostHosts.synchronousAmong(state, id, reachable).isEmpty());
         var loses = "the commits since the rollback; the cluster returns to PostgreSQL %s as it was before that%s"
                 .formatted(
                         upgrade.plan().to(),
-                        LostHosts.warning(context, servers.size() > 1 ? state.standbys() : StandbySet.NONE));
+                        LostHosts.warning(context, mayBeAlone ? StandbySet.NONE : state.standbys()));
         return Optional.of(
                 Ending.atOnce(loses, move).after(UpgradeRollback.abandoningLeaderChange(context, Ending.BY_OPERATOR)));
     }

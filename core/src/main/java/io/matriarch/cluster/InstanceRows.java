@@ -127,7 +127,7 @@ final class InstanceRows {
                                                         .orElse("")
                                                 : "",
                                         note(state, node).orElseGet(() -> calling(state, instance)),
-                                        leads ? withoutData(state, node) : "")
+                                        leads ? withoutData(state, seen, node) : "")
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
@@ -140,19 +140,24 @@ final class InstanceRows {
     }
 
     /** A primary without data does not come back, so waiting does not end a blocked failover. */
-    private static String withoutData(ClusterState state, NodeView leader) {
-        var isAbsent = leader.word()
-                .filter(report -> report.postgres().state() == PostgresReport.ServerState.ABSENT)
-                .isPresent();
+    private static String withoutData(ClusterState state, Observations seen, NodeView leader) {
         var isAlone = state.instances().values().stream()
-                .allMatch(other -> state.isLedBy(other.id()) || other.membership() == Membership.EXPECTED);
+                .allMatch(other -> state.isLedBy(other.id())
+                        || other.membership() == Membership.EXPECTED
+                        || hasNoData(seen.node(other.id())));
         return state.standstill()
-                .filter(_ -> isAbsent && !state.isStandby())
+                .filter(_ -> hasNoData(leader) && !state.isStandby())
                 .map(blocked -> isAlone
-                        ? "no other member has joined: `matriarch remove %s`, then apply the inventory, to go on with the latest data that are left"
+                        ? "no member that has joined has data: unless a volume only needs mounting, run `matriarch remove %s`, then apply the inventory, to go on with the latest data that are left"
                                 .formatted(state.name())
                         : "failover is blocked: " + blocked.sentence())
                 .orElse("");
+    }
+
+    private static boolean hasNoData(NodeView node) {
+        return node.word()
+                .filter(report -> report.postgres().state() == PostgresReport.ServerState.ABSENT)
+                .isPresent();
     }
 
     /** By the record in etcd, because that is what a failover goes by. */

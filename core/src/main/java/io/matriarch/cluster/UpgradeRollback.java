@@ -287,10 +287,14 @@ final class UpgradeRollback {
                     .filter(_ -> !context.hasLasted(upgrade.since(), OfflineUpgrade.START_TIMEOUT));
         }
         return seen.standbysOf(seen.recordedEpoch())
-                .filter(_ -> seen.recordedEpoch().isBefore(state.epoch())
-                        && JournalGap.lastHolder(seen).equals(Optional.of(leader().value())))
+                .filter(stored -> seen.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
                 .flatMap(stored -> withEveryCommit(stored.record()))
                 .map(id -> seen.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
+    }
+
+    /** The record is the primary's own, or the fallback has inherited it by acquiring the key just before the cancellation. */
+    private boolean hasLastSet(StandbyRecord record) {
+        return JournalGap.lastHolder(seen).equals(Optional.of((record.isSettled() ? leader() : fallback()).value()));
     }
 
     private Optional<InstanceId> withEveryCommit(StandbyRecord record) {
@@ -308,11 +312,10 @@ final class UpgradeRollback {
                         .filter(member -> member.spec().mayLead())
                         .isPresent())
                 .max(Map.Entry.comparingByValue())
-                .filter(best -> record.former().isEmpty()
-                        && record.isRevokedBy(ends.entrySet().stream()
-                                .filter(other -> best.getValue().isAtLeast(other.getValue()))
-                                .map(Map.Entry::getKey)
-                                .toList()))
+                .filter(best -> record.isRevokedBy(ends.entrySet().stream()
+                        .filter(other -> best.getValue().isAtLeast(other.getValue()))
+                        .map(Map.Entry::getKey)
+                        .toList()))
                 .map(Map.Entry::getKey);
     }
 
