@@ -42,6 +42,15 @@ final class CommitsGoOnWithoutStandbys implements Checker {
             sinceNanos = atNanos;
         } else if (atNanos - sinceNanos > rtoNanos && atNanos - scene.troubles().lastStirNanos() > rtoNanos) {
             sinceNanos = atNanos;
+            if (scene.isOffline()
+                    && scene.troubles().felt(atNanos, 0).stream()
+                            .anyMatch(trouble -> trouble.fault() instanceof Fault.OrchestratorsDown)) {
+                scene.holder()
+                        .filter(scene::isWritable)
+                        .ifPresent(_ -> verdicts.excused(
+                                Invariant.OUTAGE_WITHIN_RTO, Exemption.OFFLINE_WITHOUT_ORCHESTRATOR.reason()));
+                return;
+            }
             scene.holder()
                     .filter(primary ->
                             scene.outside().isEmpty() && scene.isWritable(primary) && isUndisturbed(atNanos, primary))

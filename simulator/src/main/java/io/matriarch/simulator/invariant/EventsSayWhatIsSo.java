@@ -2,6 +2,7 @@ package io.matriarch.simulator.invariant;
 
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -24,6 +25,7 @@ import io.matriarch.simulator.history.Happening.EventPersisted;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,6 +63,7 @@ final class EventsSayWhatIsSo implements Checker {
     private final Scene scene;
     private final Verdicts verdicts;
     private final Decisions decisions;
+    private final Set<StandbyRecord> recordedSets = new HashSet<>();
 
     EventsSayWhatIsSo(Scene scene, Verdicts verdicts) {
         this.scene = scene;
@@ -70,7 +73,9 @@ final class EventsSayWhatIsSo implements Checker {
 
     @Override
     public void on(long atNanos, Happening happening) {
-        if (happening instanceof EventPersisted persisted) {
+        if (happening instanceof Happening.StandbysRecorded recorded) {
+            recordedSets.add(recorded.record().arrived());
+        } else if (happening instanceof EventPersisted persisted) {
             decisions.on(atNanos, persisted.event());
             complaint(atNanos, persisted.writer(), persisted.event())
                     .ifPresent(what -> verdicts.violated(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, atNanos, what));
@@ -224,6 +229,10 @@ final class EventsSayWhatIsSo implements Checker {
         if (before.equals(after)
                 && !state.standbys().equals(chosen.standbys())
                 && chosen.reason().equals("pg_sync_node_count has changed")) {
+            return Optional.empty();
+        }
+        if (chosen.reason().equals("etcd records this set")
+                && recordedSets.contains(StandbyRecord.settled(chosen.epoch(), chosen.standbys()))) {
             return Optional.empty();
         }
         var changes =

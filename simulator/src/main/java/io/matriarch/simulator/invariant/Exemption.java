@@ -34,7 +34,9 @@ public enum Exemption {
     PRIMARY_WITHOUT_LEASE(Kind.DESIGN_LIMIT, "an adoption or a release lost a primary that no lease fenced"),
     ONLY_COPY_LOST(Kind.DESIGN_LIMIT, "a rollback lost its fallback before the other members were cloned"),
     NO_SECOND_COPY(Kind.DESIGN_LIMIT, "quorum mode had one member left besides the fallback"),
-    HANDS_OFF(Kind.DESIGN_LIMIT, "the synchronous set does not change during pause --hands-off");
+    HANDS_OFF(Kind.DESIGN_LIMIT, "the synchronous set does not change during pause --hands-off"),
+    STANDBY_LOST_IN_RELEASE(Kind.DESIGN_LIMIT, "the synchronous set does not change during a release"),
+    OFFLINE_WITHOUT_ORCHESTRATOR(Kind.DESIGN_LIMIT, "a major upgrade had the cluster offline, and no orchestrator ran");
 
     /** Whether a change of the product could remove it. */
     public enum Kind {

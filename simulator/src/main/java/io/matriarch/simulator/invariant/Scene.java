@@ -16,6 +16,7 @@ import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Lineage;
 import io.matriarch.simulator.history.Troubles;
@@ -158,8 +159,15 @@ final class Scene {
             promotedIn = promotion.epoch();
         }
         if (journal != null) {
+            // The forced return from a completed rollback takes two epochs: one puts the data back, the next starts
+            // them.
+            var continuesForced = isForced(journal.epoch())
+                    && journal.majorUpgrade()
+                            .filter(upgrade -> upgrade.phase() == UpgradePhase.RESTARTING
+                                    && upgrade.plan().fallback().equals(Optional.of(upgrade.pooler())))
+                            .isPresent();
             journal = journal.evolve(event);
-            forced = forcing ? journal.epoch() : forced;
+            forced = forcing || continuesForced ? journal.epoch() : forced;
         }
     }
 

@@ -196,6 +196,12 @@ final class TheBestIsPromoted implements Checker {
         scene.hearsay()
                 .known(orchestrator, moment)
                 .forEach((id, word) -> known.put(id, word.report().postgres()));
+        // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
+        var isDamaged = Optional.ofNullable(
+                        scene.hearsay().known(orchestrator, moment).get(leader.instance()))
+                .flatMap(word -> word.report().storage())
+                .flatMap(StorageReport::damage)
+                .isPresent();
         return new Election(
                 scene.journal().orElseThrow(),
                 leader,
@@ -205,7 +211,7 @@ final class TheBestIsPromoted implements Checker {
                 mayLackBytes,
                 known,
                 scene.hearsay().lastEnd(orchestrator, leader.instance(), moment),
-                mustHave,
+                mustHave.filter(_ -> !isDamaged),
                 tried(),
                 surelyThere);
     }

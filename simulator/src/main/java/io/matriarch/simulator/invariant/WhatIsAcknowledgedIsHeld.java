@@ -8,6 +8,7 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.ClusterResumed;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverStep;
@@ -55,7 +56,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
     /** The epochs for which the journal has had the empty set, with {@code pg_sync_strict: false}. */
     private final Set<Epoch> alone = new HashSet<>();
 
-    private boolean patroniRuns;
+    private boolean patroniMayRun;
     private @Nullable StandbyRecord record;
     private @Nullable WriteAcknowledged last;
 
@@ -79,9 +80,10 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
         if (happening instanceof EventPersisted persisted) {
             noteAlone(persisted.event());
             if (persisted.event() instanceof HandoverProgressed progress) {
-                patroniRuns |= progress.step() == HandoverStep.START_PATRONI;
-            } else if (persisted.event() instanceof ClusterRegistered) {
-                patroniRuns = false;
+                patroniMayRun |=
+                        progress.step() == HandoverStep.START_PATRONI || progress.step() == HandoverStep.STOP_AGENTS;
+            } else if (persisted.event() instanceof ClusterRegistered || persisted.event() instanceof ClusterResumed) {
+                patroniMayRun = false;
             }
         }
         switch (happening) {
@@ -100,7 +102,7 @@ final class WhatIsAcknowledgedIsHeld implements Checker {
             case WorkBegun(var instance, ServerWork.Count count, var _) -> onCount(atNanos, instance, count);
             case BecameWritable(var instance, var _, var _, var _) -> {
                 writable.add(instance);
-                if (patroniRuns
+                if (patroniMayRun
                         && scene.journal()
                                 .filter(state -> state.lifecycle() == Lifecycle.REMOVED)
                                 .isPresent()) {

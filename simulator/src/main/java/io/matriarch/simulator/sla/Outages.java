@@ -6,6 +6,8 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEnded;
+import io.matriarch.protocol.event.HandoverStarted;
 import io.matriarch.protocol.event.LeaderRecovered;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
@@ -69,6 +71,11 @@ public final class Outages {
     /** The same when the last write was acknowledged. */
     private boolean askedNobody;
 
+    /** Whether an adoption or a release runs, which suspends failover; and whether one did at the last write. */
+    private boolean handsOver;
+
+    private boolean handedOver;
+
     /** A step on the way back to writes. */
     private record Mark(Step step, String who, long atNanos) {}
 
@@ -126,6 +133,7 @@ public final class Outages {
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
+        handsOver = event instanceof HandoverStarted || (handsOver && !(event instanceof HandoverEnded));
         if (event instanceof SwitchoverStarted || event instanceof LeaderSuspected) {
             marks.add(new Mark(Step.NOTICED, "", atNanos));
         } else if (event instanceof SwitchoverCompleted
@@ -147,6 +155,7 @@ public final class Outages {
         lastAcknowledgedNanos = atNanos;
         lastBy = by;
         askedNobody = asksNobody;
+        handedOver = handsOver;
         if (!marks.isEmpty()) {
             forget();
         }
@@ -193,7 +202,9 @@ public final class Outages {
                 Duration.ofNanos(fenced - noticed),
                 Duration.ofNanos(writable - fenced),
                 Duration.ofNanos(endNanos - writable),
-                scope.exclusion(from, endNanos).or(() -> askedNobody ? Optional.of(NOBODY_ASKED) : Optional.empty()));
+                scope.exclusion(from, endNanos)
+                        .or(() -> Optional.of(Scope.IN_OPERATION).filter(_ -> handedOver))
+                        .or(() -> askedNobody ? Optional.of(NOBODY_ASKED) : Optional.empty()));
     }
 
     private long last(Step step, String who, long untilNanos, long otherwise) {

@@ -15,6 +15,8 @@ import java.util.Optional;
  */
 final class Scope {
 
+    static final String IN_OPERATION = "an operation was in progress";
+
     /** To come right again after a fault: a rewind or a copy, back-off included. */
     private static final long RECOVERY_NANOS = Duration.ofSeconds(20).toNanos();
 
@@ -72,20 +74,7 @@ final class Scope {
         return felt.stream()
                 .flatMap(trouble -> exclusion(trouble).stream())
                 .findFirst()
-                .or(() -> felt.size() > 1 ? Optional.of("several faults at once") : Optional.empty())
-                .or(() -> Optional.of("the primary hung, and a new decider began to wait for it anew")
-                        .filter(_ -> isWaitBegunAgain(felt, toNanos)));
-    }
-
-    /** An orchestrator misses its journal only when it suspects the primary. If that looks slow, the agent that takes over waits for it anew. */
-    private boolean isWaitBegunAgain(List<Trouble> felt, long toNanos) {
-        return felt.stream()
-                        .anyMatch(trouble -> UsualOutage.of(trouble.fault().kind())
-                                .filter(UsualOutage::looksSlow)
-                                .isPresent())
-                && troubles.all().stream()
-                        .anyMatch(trouble -> trouble.fault() instanceof Fault.OrchestratorsWithoutJournal
-                                && trouble.isFelt(toNanos, 0));
+                .or(() -> felt.size() > 1 ? Optional.of("several faults at once") : Optional.empty());
     }
 
     /** Why a fault is out of scope even alone. */
@@ -101,7 +90,7 @@ final class Scope {
             case Fault.JournalDown _, Fault.JournalSlow _, Fault.JournalAmbiguous _ ->
                 Optional.of("the journal could not be written");
             case Fault.LoginsBroken _ -> Optional.of("the old primary's host was reachable, but could not be fenced");
-            case Fault.Command _ -> Optional.of("an operation was in progress");
+            case Fault.Command _ -> Optional.of(IN_OPERATION);
             case Fault.Pause _ -> Optional.of("the cluster was paused");
             case Fault.ConnectionsExhausted _ -> Optional.of("clients and agents could not connect");
             case Fault.NodeHalfCutOff _,

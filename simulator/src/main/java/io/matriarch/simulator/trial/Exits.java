@@ -89,9 +89,12 @@ final class Exits {
                 .forEach(operation -> operation
                         .exits()
                         .forEach(exit -> offered.put(
-                                "%s in epoch %s: %s"
+                                "%s in epoch %s: %s (loses %s)"
                                         .formatted(
-                                                name(operation), world.state().epoch(), exit.line()),
+                                                name(operation),
+                                                world.state().epoch(),
+                                                exit.line(),
+                                                exit.loses().replaceAll("\\d+ bytes", "some bytes")),
                                 exit)));
         offered.keySet().removeAll(tried);
         if (offered.isEmpty()) {

@@ -4,6 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.event.HandoverStep;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.History;
@@ -24,6 +25,7 @@ final class LostHostRule implements History.Listener {
     private final World world;
     private final List<Hit> hits = new ArrayList<>();
     private boolean fallbackHasRun;
+    private boolean lostNeededStandbyInRelease;
     private long helpedNanos = Long.MAX_VALUE;
 
     LostHostRule(World world) {
@@ -36,9 +38,17 @@ final class LostHostRule implements History.Listener {
 
     @Override
     public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.FaultBegan(var planned, var _)
+        if (happening instanceof Happening.FaultBegan(var planned, var victims)
                 && !(planned.fault() instanceof Fault.Command || planned.fault() instanceof Fault.OrchestratorsBack)) {
             hits.add(new Hit(atNanos, planned.fault(), Exits.phase(world)));
+            var state = world.state();
+            lostNeededStandbyInRelease |= state.handover()
+                            .filter(handover -> !handover.kind().adopts())
+                            .isPresent()
+                    && state.standbys().acknowledgements()
+                            == state.standbys().standbys().size()
+                    && state.standbys().standbys().stream()
+                            .anyMatch(id -> id.value().equals(victims));
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -59,7 +69,21 @@ final class LostHostRule implements History.Listener {
                         || (world.state().lifecycle() == Lifecycle.MANAGED
                                 && world.state().instance(node.instance()).isEmpty()))
                 .count();
-        return gone == 0 || (gone == 1 && hits.size() <= 1);
+        return (gone == 0 || (gone == 1 && hits.size() <= 1)) && lostToTheirDisks() <= 1;
+    }
+
+    /** A member whose disk fails while it gives up its data directory stays stopped until it is removed. */
+    private long lostToTheirDisks() {
+        var failed = world.state().majorUpgrade().stream()
+                .flatMap(upgrade -> upgrade.results().values().stream())
+                .filter(result -> result.step() == UpgradeStep.SET_ASIDE
+                        && result.failure().isPresent())
+                .count();
+        return Math.min(
+                failed,
+                hits.stream()
+                        .filter(hit -> hit.fault() instanceof Fault.StepFails)
+                        .count());
     }
 
     /** Why the design needs an operator all the same. */
@@ -106,7 +130,14 @@ final class LostHostRule implements History.Listener {
                 .filter(upgrade -> upgrade.phase().mayRollBack()
                         && upgrade.plan().fallback().filter(upgrade::holds).isPresent())
                 .isPresent();
-        return Optional.of(Exemption.NO_SECOND_COPY).filter(_ -> state.isQuorum() && keepsFallback && copies == 1);
+        return Optional.of(Exemption.NO_SECOND_COPY)
+                .filter(_ -> state.isQuorum() && keepsFallback && copies == 1)
+                .or(() -> exemptionFromLimit().filter(_ -> state.handover().isPresent()));
+    }
+
+    /** Why writes may come back by themselves later than {@link #limit}. */
+    Optional<Exemption> exemptionFromLimit() {
+        return Optional.of(Exemption.STANDBY_LOST_IN_RELEASE).filter(_ -> lostNeededStandbyInRelease);
     }
 
     /** The phase in which one host was lost, if that was the only fault and no operator ended the outage. */

@@ -220,10 +220,13 @@ final class OperationRun {
 
     private Outage inPhase(Outage outage, String phase) {
         if (outage.total().compareTo(rule.limit()) > 0) {
-            violated(
-                    Invariant.OUTAGE_WITHIN_RTO,
-                    "O3: one host lost in %s stopped writes for %d s"
-                            .formatted(phase, outage.total().toSeconds()));
+            rule.exemptionFromLimit()
+                    .ifPresentOrElse(
+                            why -> checkers.excuse(Invariant.OUTAGE_WITHIN_RTO, why),
+                            () -> violated(
+                                    Invariant.OUTAGE_WITHIN_RTO,
+                                    "O3: one host lost in %s stopped writes for %d s"
+                                            .formatted(phase, outage.total().toSeconds())));
         }
         return new Outage(
                 outage.cause(),
