@@ -48,7 +48,7 @@ final class StandbyStoresIT {
 
             Files.delete(damage);
             cluster.commitAndSwitch();
-            assertThat(annotations(cluster)).isEqualTo("{\"instance\":\"pg-herd-2\"}");
+            assertThat(annotations(cluster)).isEqualTo("{\"instance\":\"pg-herd-2\",\"owner\":\"0:original\"}");
             assertThat(cluster.primary().home().logs().resolve("pg-herd-backup.log"))
                     .content()
                     .contains("replay on the standby reached");
