@@ -176,6 +176,8 @@ final class Evolution {
                                 e.at()));
             case RevocationAbandoned e -> onRevocationAbandoned(state, e);
             case FailoverStarted e -> onFailoverStarted(state, e);
+            // An orchestrator and the agent that took over from it may both have recorded the promotion.
+            case LeaderPromoted e when isUnfinished(state, e.operation()) -> state;
             case LeaderPromoted e ->
                 lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at())
                         .but()
