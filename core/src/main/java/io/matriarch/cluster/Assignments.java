@@ -116,7 +116,17 @@ public final class Assignments {
                 .filter(leader -> leader.timeline().value() == 1
                         || leader.begins().isPresent()
                         || state.majorUpgrade().isEmpty())
+                .filter(leader -> !mayLackRecordedTimeline(leader))
                 .map(leader -> history(leader, leader.instance()));
+    }
+
+    /** A promotion that was not reported is recorded with the predecessor's timeline, which a candidate without a switch point had not reached. */
+    private boolean mayLackRecordedTimeline(Leadership leader) {
+        return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
+                && !failover.from().equals(Optional.of(failover.to()))
+                && failover.restored().isEmpty()
+                && state.spentTimeline().isPresent()
+                && leader.begins().isEmpty();
     }
 
     private static Assignment.Relay relay(InstanceState standby) {

@@ -2,6 +2,7 @@ package io.matriarch.failover;
 
 import io.matriarch.failover.Assessment.Need;
 import io.matriarch.failover.LeaderCondition.Trouble;
+import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -134,6 +135,14 @@ final class Revocation implements FailoverRule {
                                 .isPresent());
     }
 
+    /** The promotion of a standby cluster was aborted before etcd recorded it. No synchronous set exists to detach, so only this leader can be tried. */
+    private boolean wasNeverPromoted() {
+        return Confirmation.followsAbortedPromotion(state)
+                && !(seen.key() instanceof LeaderKey.Unknown)
+                && seen.recordedEpoch().equals(leader.epoch())
+                && trust.damage(leader.instance()).isEmpty();
+    }
+
     private Assessment leadAgain(String why, List<Evidence> evidence) {
         return new Assessment.Promote(
                 leader.instance(),
@@ -162,7 +171,7 @@ final class Revocation implements FailoverRule {
                             : "the primary's agent is reachable and reports: " + unhealthy.what(),
                     said.evidence());
         }
-        if (wasStoppedInVain()
+        if ((wasStoppedInVain() || wasNeverPromoted())
                 && isUnchallenged()
                 && seen.node(leader.instance()).isRunningStandby()) {
             return leadAgain(

@@ -4,7 +4,11 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ClusterRegistered;
+import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Forks {
 
+    /** The sequence number of the event with which each member first joined. */
+    private final Map<InstanceId, Long> joins = new HashMap<>();
+
+    private long lastStored;
     private long journal;
     private long agreed;
     private int unimported;
@@ -25,7 +33,10 @@ final class Forks {
     /** Takes notice of the history as it is written, before any checker. */
     void on(Happening happening) {
         switch (happening) {
-            case Happening.StateStored stored -> agreed = stored.sequence();
+            case Happening.StateStored stored -> {
+                agreed = stored.sequence();
+                lastStored = stored.sequence();
+            }
             case Happening.AgentDecided(var _, var entry) -> {
                 byAgent = true;
                 unimported += entry.events().size();
@@ -48,6 +59,9 @@ final class Forks {
             recorded = recorded.evolve(event);
         }
 
+        if (event instanceof InstanceJoined joined) {
+            joins.putIfAbsent(joined.instance(), copies > 0 ? 0 : journal);
+        }
         if (copies > 0) {
             copies--;
             unimported--;
@@ -63,6 +77,11 @@ final class Forks {
     /** Whether the last event was decided by an agent. */
     boolean isByAgent() {
         return byAgent;
+    }
+
+    /** Whether the last event is of an agent that could not know that this member has joined. */
+    boolean missesJoinOf(InstanceId member) {
+        return byAgent && joins.getOrDefault(member, 0L) > lastStored;
     }
 
     boolean hasForked() {

@@ -406,6 +406,7 @@ final class TheBestIsPromoted implements Checker {
             InstanceId id, SortedMap<InstanceId, Hearsay.Word> words, long nowNanos, boolean planned) {
         var word = words.get(id);
         return word != null
+                && !scene.forks().missesJoinOf(id)
                 && decisions.isSurelyThere(id, word, nowNanos)
                 && Decisions.hasRoom(word.report().postgres())
                 && !(planned && (word.report().couldNotLead() || !hasJoined(id)))
