@@ -123,7 +123,8 @@ final class SuccessiveUpgradesSystemIT {
                     .asString()
                     .startsWith("PG_18_");
         }
-        assertThat(volume.toFile().list()).hasSameSizeAs(cluster.lab.hosts());
+        assertThat(volume.toFile().list((_, name) -> !name.endsWith(".reserve")))
+                .hasSameSizeAs(cluster.lab.hosts());
     }
 
     private static void withALogicalSlot(UpgradeLab cluster) throws Exception {
