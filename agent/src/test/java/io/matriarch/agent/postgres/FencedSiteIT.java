@@ -64,7 +64,7 @@ class FencedSiteIT {
             var manual = Files.readString(Path.of("../docs/sites.md"));
             var from = manual.indexOf("pg_ctl stop");
             var script = """
-                    PATH=$1:$PATH PGDATA=$2
+                    export PATH=$1:$PATH PGDATA=$2
                     trap 'pg_ctl stop -s -D saved -m immediate' EXIT
                     %s
                     psql -XAt -h "$PWD/saved" -p 5432 -U postgres -c "SELECT 'sum ' || sum(n) FROM saved"
@@ -72,7 +72,7 @@ class FencedSiteIT {
             var data = standby.home().data();
 
             var ran = new Commands(Herd.account(), data.resolve(".."))
-                    .run(List.of("sh", "-ec", script, "sh", bin, data.toString()), Herd.LIMIT);
+                    .run(List.of("sh", "-c", script, "sh", bin, data.toString()), Herd.LIMIT);
 
             assertThat(ran)
                     .isInstanceOfSatisfying(
