@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Forks {
 
-    /** The sequence number of the event with which each member first joined. */
+    /** The sequence number of the event with which each member first joined; 0 if the agents have recorded that. */
     private final Map<InstanceId, Long> joins = new HashMap<>();
 
     private long lastStored;
@@ -39,6 +39,11 @@ final class Forks {
             }
             case Happening.AgentDecided(var _, var entry) -> {
                 byAgent = true;
+                for (var event : entry.events()) {
+                    if (event instanceof InstanceJoined joined) {
+                        joins.put(joined.instance(), 0L);
+                    }
+                }
                 unimported += entry.events().size();
                 forked |= unimported > 0 && journal > agreed;
             }
@@ -60,7 +65,7 @@ final class Forks {
         }
 
         if (event instanceof InstanceJoined joined) {
-            joins.putIfAbsent(joined.instance(), copies > 0 ? 0 : journal);
+            joins.putIfAbsent(joined.instance(), journal);
         }
         if (copies > 0) {
             copies--;

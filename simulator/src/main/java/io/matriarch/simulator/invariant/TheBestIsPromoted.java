@@ -211,7 +211,7 @@ final class TheBestIsPromoted implements Checker {
                 mayLackBytes,
                 known,
                 scene.hearsay().lastEnd(orchestrator, leader.instance(), moment),
-                mustHave.filter(_ -> !isDamaged),
+                mustHave.filter(_ -> !isDamaged || chosen.equals(leader.instance())),
                 tried(),
                 surelyThere);
     }

@@ -71,10 +71,10 @@ public final class Outages {
     /** The same when the last write was acknowledged. */
     private boolean askedNobody;
 
-    /** Whether an adoption or a release runs, which suspends failover; and whether one did at the last write. */
-    private boolean handsOver;
+    /** Whether a release runs, and whether one did at the last write. It suspends failover, so O3 judges that outage. */
+    private boolean isReleasing;
 
-    private boolean handedOver;
+    private boolean wasReleasing;
 
     /** A step on the way back to writes. */
     private record Mark(Step step, String who, long atNanos) {}
@@ -133,7 +133,9 @@ public final class Outages {
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
-        handsOver = event instanceof HandoverStarted || (handsOver && !(event instanceof HandoverEnded));
+        isReleasing =
+                (event instanceof HandoverStarted started && !started.kind().adopts())
+                        || (isReleasing && !(event instanceof HandoverEnded));
         if (event instanceof SwitchoverStarted || event instanceof LeaderSuspected) {
             marks.add(new Mark(Step.NOTICED, "", atNanos));
         } else if (event instanceof SwitchoverCompleted
@@ -155,7 +157,7 @@ public final class Outages {
         lastAcknowledgedNanos = atNanos;
         lastBy = by;
         askedNobody = asksNobody;
-        handedOver = handsOver;
+        wasReleasing = isReleasing;
         if (!marks.isEmpty()) {
             forget();
         }
@@ -203,7 +205,7 @@ public final class Outages {
                 Duration.ofNanos(writable - fenced),
                 Duration.ofNanos(endNanos - writable),
                 scope.exclusion(from, endNanos)
-                        .or(() -> Optional.of(Scope.IN_OPERATION).filter(_ -> handedOver))
+                        .or(() -> Optional.of(Scope.IN_OPERATION).filter(_ -> wasReleasing))
                         .or(() -> askedNobody ? Optional.of(NOBODY_ASKED) : Optional.empty()));
     }
 

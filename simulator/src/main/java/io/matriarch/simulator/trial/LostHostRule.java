@@ -3,6 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.cluster.MajorUpgrade;
+import io.matriarch.protocol.event.HandoverEnded;
 import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
@@ -26,6 +27,7 @@ final class LostHostRule implements History.Listener {
     private final List<Hit> hits = new ArrayList<>();
     private boolean fallbackHasRun;
     private boolean lostNeededStandbyInRelease;
+    private long releaseEndedNanos = Long.MAX_VALUE;
     private long helpedNanos = Long.MAX_VALUE;
 
     LostHostRule(World world) {
@@ -49,6 +51,9 @@ final class LostHostRule implements History.Listener {
                             == state.standbys().standbys().size()
                     && state.standbys().standbys().stream()
                             .anyMatch(id -> id.value().equals(victims));
+        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, HandoverEnded _)
+                && lostNeededStandbyInRelease) {
+            releaseEndedNanos = Math.min(releaseEndedNanos, atNanos);
         } else if (happening instanceof Happening.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
@@ -132,12 +137,14 @@ final class LostHostRule implements History.Listener {
                 .isPresent();
         return Optional.of(Exemption.NO_SECOND_COPY)
                 .filter(_ -> state.isQuorum() && keepsFallback && copies == 1)
-                .or(() -> exemptionFromLimit().filter(_ -> state.handover().isPresent()));
+                .or(() -> exemptionAt(world.time.nowNanos()));
     }
 
-    /** Why writes may come back by themselves later than {@link #limit}. */
-    Optional<Exemption> exemptionFromLimit() {
-        return Optional.of(Exemption.STANDBY_LOST_IN_RELEASE).filter(_ -> lostNeededStandbyInRelease);
+    /** Why writes may still wait at that time, beyond {@link #limit}. */
+    Optional<Exemption> exemptionAt(long nanos) {
+        return Optional.of(Exemption.STANDBY_LOST_IN_RELEASE)
+                .filter(_ -> lostNeededStandbyInRelease
+                        && nanos - releaseEndedNanos <= world.bounds.rto().toNanos());
     }
 
     /** The phase in which one host was lost, if that was the only fault and no operator ended the outage. */

@@ -220,7 +220,7 @@ final class OperationRun {
 
     private Outage inPhase(Outage outage, String phase) {
         if (outage.total().compareTo(rule.limit()) > 0) {
-            rule.exemptionFromLimit()
+            rule.exemptionAt(outage.beganNanos() + outage.total().toNanos())
                     .ifPresentOrElse(
                             why -> checkers.excuse(Invariant.OUTAGE_WITHIN_RTO, why),
                             () -> violated(
