@@ -116,7 +116,14 @@ public final class Assignments {
                 .filter(leader -> leader.timeline().value() == 1
                         || leader.begins().isPresent()
                         || state.majorUpgrade().isEmpty())
-                .filter(leader -> !mayLackRecordedTimeline(leader))
+                .map(leader -> mayLackRecordedTimeline(leader)
+                        ? new Leadership(
+                                leader.instance(),
+                                leader.epoch(),
+                                new Timeline(leader.timeline().value() - 1),
+                                leader.since(),
+                                leader.begins())
+                        : leader)
                 .map(leader -> history(leader, leader.instance()));
     }
 
@@ -125,6 +132,8 @@ public final class Assignments {
         return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
                 && !failover.from().equals(Optional.of(failover.to()))
                 && failover.restored().isEmpty()
+                && failover.upstream().isEmpty()
+                && leader.timeline().value() > 1
                 && state.spentTimeline().isPresent()
                 && leader.begins().isEmpty();
     }

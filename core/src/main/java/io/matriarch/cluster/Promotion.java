@@ -24,6 +24,9 @@ import java.util.Optional;
  * promoted in its place; that needs no fencing, because a standby leader accepts no writes.
  */
 final class Promotion {
+    /** In timeouts of a promotion. */
+    private static final int LONGEST_TURN = 30;
+
     private Promotion() {}
 
     static Optional<PromotionStarted> event(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
@@ -36,7 +39,7 @@ final class Promotion {
                     && LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now)
                             instanceof LeaderCondition.Well;
             var member = isLost(state, seen, leader.instance(), now)
-                    ? substitute(state, seen, leader.instance())
+                    ? substitute(state, seen, leader.instance(), now)
                     : Optional.of(leader.instance()).filter(_ -> isHealthy);
             return member.map(chosen -> new PromotionStarted(
                     ids.next(),
@@ -66,7 +69,7 @@ final class Promotion {
         var why = isLost(state, seen, change.to(), now)
                 ? Optional.of("%s is unreachable and has not been promoted".formatted(change.to()))
                 : failure.filter(_ -> outlastsItsTimeout(state, seen, change) && hasHadItsTurn(state, change, now));
-        return why.flatMap(reason -> substitute(state, seen, change.to())
+        return why.flatMap(reason -> substitute(state, seen, change.to(), change.startedAt())
                 .map(chosen -> new PromotionStarted(
                         change.operation(),
                         seen.nextAfter(state.epoch()),
@@ -80,8 +83,8 @@ final class Promotion {
     private static boolean hasHadItsTurn(ClusterState state, LeadershipChange.Failover change, Instant now) {
         var attempts =
                 change.epoch().value() - state.leader().orElseThrow().epoch().value();
-        return !now.isBefore(
-                change.startedAt().plus(Timings.of(state.settings()).promotion().multipliedBy(attempts)));
+        return !now.isBefore(change.startedAt()
+                .plus(Timings.of(state.settings()).promotion().multipliedBy(Math.min(attempts, LONGEST_TURN))));
     }
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
@@ -101,8 +104,9 @@ final class Promotion {
                 && !now.isBefore(seen.startedAt().plus(timings.promotion()));
     }
 
-    /** The next member after {@code wanted} in the order of their WAL, or else the first, while etcd shows that no promotion has begun. */
-    private static Optional<InstanceId> substitute(ClusterState state, Observations seen, InstanceId wanted) {
+    /** A better member that has returned since {@code wanted} is tried, or else the next in the order of their WAL, while etcd shows that no promotion has begun. */
+    private static Optional<InstanceId> substitute(
+            ClusterState state, Observations seen, InstanceId wanted, Instant triedSince) {
         var leader = state.leader().orElseThrow();
         if (state.paused() || seen.key() instanceof LeaderKey.Unknown || hasBegun(leader, seen)) {
             return Optional.empty();
@@ -116,7 +120,12 @@ final class Promotion {
         var order = bestFirst(CandidateRanking.of(state, leader, seen, bar));
         return order.isEmpty()
                 ? Optional.empty()
-                : Optional.of(order.get((order.indexOf(wanted) + 1) % order.size()))
+                : order.stream()
+                        .takeWhile(id -> !id.equals(wanted))
+                        .filter(id -> order.contains(wanted)
+                                && seen.node(id).contact().since().isAfter(triedSince))
+                        .findFirst()
+                        .or(() -> Optional.of(order.get((order.indexOf(wanted) + 1) % order.size())))
                         .filter(next -> !next.equals(wanted));
     }
 

@@ -140,6 +140,7 @@ final class Revocation implements FailoverRule {
         return Confirmation.followsAbortedPromotion(state)
                 && !(seen.key() instanceof LeaderKey.Unknown)
                 && seen.recordedEpoch().equals(leader.epoch())
+                && !Room.isSpent(seen.node(leader.instance()))
                 && trust.damage(leader.instance()).isEmpty();
     }
 

@@ -16,11 +16,16 @@ import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.InstanceAdded;
+import io.matriarch.protocol.event.InstanceJoined;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -205,6 +210,22 @@ class StandbyClusterTest {
             assertThat(again.leader()).isEqualTo(instance(3));
             assertThat(again.reason()).startsWith("pg-test-2 did not become leader");
         });
+    }
+
+    @Test
+    void aMemberThatReturnsWithMoreWalIsTheNextSubstitute() {
+        var scene = promotingTheSecondInPlaceOfTheLeader().after(Duration.ofMinutes(1));
+        scene.happened(new InstanceAdded(
+                        new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA),
+                        scene.now()))
+                .happened(new InstanceJoined(instance(4), new Timeline(1), "streams", scene.now()));
+        scene.attached(4)
+                .standbyAt(4, "0/4000000")
+                .standbyAt(2, "0/3000000")
+                .standbyAt(3, "0/2000000")
+                .react();
+
+        assertThat(scene.state().change().map(LeadershipChange::subject)).contains(instance(4));
     }
 
     @Test

@@ -176,8 +176,7 @@ final class Evolution {
                                 e.at()));
             case RevocationAbandoned e -> onRevocationAbandoned(state, e);
             case FailoverStarted e -> onFailoverStarted(state, e);
-            // An orchestrator and the agent that took over from it may both have recorded the promotion.
-            case LeaderPromoted e when isUnfinished(state, e.operation()) -> state;
+            case LeaderPromoted e when isUnfinished(state, e.operation()) -> onPromotedAgain(state, e);
             case LeaderPromoted e ->
                 lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at())
                         .but()
@@ -392,6 +391,22 @@ final class Evolution {
                 .flatMap(Leadership::unfinished)
                 .filter(isOperation(failover))
                 .isPresent();
+    }
+
+    /** An orchestrator and the agent that took over may both have recorded a promotion, and only one may have heard its timeline. */
+    private static ClusterState onPromotedAgain(ClusterState state, LeaderPromoted e) {
+        var leader = state.leader().orElseThrow();
+        return e.timeline().compareTo(leader.timeline()) <= 0
+                ? state
+                : state.but()
+                        .leader(new Leadership(
+                                leader.instance(),
+                                leader.epoch(),
+                                e.timeline(),
+                                leader.since(),
+                                leader.begins(),
+                                leader.unfinished()))
+                        .build();
     }
 
     private static ClusterState finish(ClusterState state) {
