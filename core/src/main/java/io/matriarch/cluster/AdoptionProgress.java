@@ -72,9 +72,11 @@ final class AdoptionProgress {
 
     /** Why the cluster is not managed now, for people; empty where it is. */
     static Optional<String> obstacle(ClusterState state, Observations seen, Instant now) {
-        var what = state.leader().isPresent() || state.isOutdated()
-                ? "the journal is older than the cluster"
-                : "a cluster of this name has run before";
+        var what = !JournalGap.isProven(state, seen)
+                ? "etcd has lost its data, so nothing confirms the journal"
+                : state.leader().isPresent() || state.isOutdated()
+                        ? "the journal is older than the cluster"
+                        : "a cluster of this name has run before";
         return switch (step(state, seen, now)) {
             case Step.NotNeeded _ -> Optional.empty();
             case Step.Wait(var reason) -> Optional.of(what + ": " + reason);

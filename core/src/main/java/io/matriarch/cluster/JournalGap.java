@@ -5,6 +5,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.NewerConfiguration;
+import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Instant;
@@ -17,6 +18,10 @@ final class JournalGap {
 
     /** Whether nothing may be decided from {@code state} until the cluster is adopted. */
     static boolean exists(ClusterState state, Observations seen) {
+        return isProven(state, seen) || (seen.key() instanceof LeaderKey.Absent && lacksWitness(state, seen));
+    }
+
+    static boolean isProven(ClusterState state, Observations seen) {
         return needsInventory(state, seen)
                 || state.epoch().isBefore(highestEpoch(state, seen))
                 || hasEarlierData(state, seen);
@@ -24,10 +29,12 @@ final class JournalGap {
 
     /**
      * Whether the journal's primary may have been replaced, which an etcd that has lost its data would not notice. Without an epoch from etcd
-     * only the members can tell, so they are heard first, for a bounded time.
+     * only the members can tell, so they are heard first. That wait is bounded while etcd does not answer and the primary runs.
      */
     static boolean doubtsLeader(ClusterState state, Observations seen, Instant now) {
-        if (state.epoch().isBefore(highestEpoch(state, seen))) {
+        if (state.epoch().isBefore(highestEpoch(state, seen))
+                || (lacksWitness(state, seen)
+                        && (seen.key() instanceof LeaderKey.Absent || isLeaderStopped(state, seen)))) {
             return true;
         }
         return seen.recordedEpoch().equals(Epoch.NONE)
@@ -38,6 +45,33 @@ final class JournalGap {
                         .filter(first -> !now.isBefore(
                                 first.plus(Timings.of(state.settings()).tolerance())))
                         .isEmpty();
+    }
+
+    /**
+     * Whether only the journal, which may have been restored, says that a silent member has not replaced the leader. A leader that this
+     * orchestrator has chosen needs no witness, nor one that is yet to hear of its epoch, as after {@code failover --force}.
+     */
+    private static boolean lacksWitness(ClusterState state, Observations seen) {
+        return seen.recordedEpoch().equals(Epoch.NONE)
+                && state.handover().isEmpty()
+                && state.leader()
+                        .filter(leader -> leader.since().isBefore(seen.startedAt()))
+                        .filter(leader -> seen.node(leader.instance())
+                                .report()
+                                .filter(report -> report.accepted().isBefore(leader.epoch()))
+                                .isEmpty())
+                        .isPresent()
+                && state.instances().values().stream()
+                        .anyMatch(member -> !state.isLedBy(member.id())
+                                && member.spec().mayLead()
+                                && seen.node(member.id()).report().isEmpty());
+    }
+
+    private static boolean isLeaderStopped(ClusterState state, Observations seen) {
+        return state.leader()
+                .flatMap(leader -> seen.node(leader.instance()).postgres())
+                .filter(PostgresReport::isStopped)
+                .isPresent();
     }
 
     private static boolean hasEarlierData(ClusterState state, Observations seen) {

@@ -156,6 +156,26 @@ final class AdoptionProgressTest {
     }
 
     @Test
+    void withAnEmptyEtcdTheJournalsPrimaryNeedsEveryMemberOrConsent() {
+        oldJournal();
+        etcd(EMPTY_ETCD);
+        stopped(1, 1, "0/3000000", remembers(1, 1));
+        stopped(3, 1, "0/3000000", remembers(1, 1));
+        after(Duration.ofHours(1));
+
+        assertThat(recorded).isEmpty();
+        assertThat(JournalGap.doubtsLeader(state, seen, now)).isTrue();
+        assertThat(AdoptionProgress.obstacle(state, seen, now).orElseThrow())
+                .contains("etcd has lost its data", "waiting for a report from pg-test-2", "--force");
+
+        var forced = (Decision.Accepted) decide(new ClusterCommand.Failover(Optional.empty(), true));
+        forced.events().forEach(event -> state = state.evolve(event));
+
+        assertThat(JournalGap.exists(state, seen)).isFalse();
+        assertThat(JournalGap.doubtsLeader(state, seen, now)).isFalse();
+    }
+
+    @Test
     void aNewerConfigurationStopsEverythingUntilApply() {
         oldJournal();
         hostsHave(1, 2, 3);
