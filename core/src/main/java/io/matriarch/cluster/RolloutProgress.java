@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -77,7 +78,10 @@ final class RolloutProgress {
                 .or(this::leaderAtLast)
                 .orElseGet(() -> List.of(new RolloutCompleted(
                         rollout.operation(),
-                        List.copyOf(rollout.turns().keySet()),
+                        rollout.turns().entrySet().stream()
+                                .filter(turn -> turn.getValue().failure().isEmpty())
+                                .map(Map.Entry::getKey)
+                                .toList(),
                         rollout.restart().map(RestartPlan::scope),
                         now)));
     }

@@ -125,7 +125,10 @@ final class OrdersAreCarriedOut implements Checker {
             left = failed.instance();
         } else if (event instanceof RolloutStarted || event instanceof RolloutAbandoned) {
             left = null;
-        } else if (event instanceof RolloutCompleted && left != null) {
+        } else if (event instanceof RolloutCompleted completed
+                && left != null
+                && (completed.restarted().contains(left)
+                        || scene.journal().orElseThrow().instance(left).isPresent())) {
             verdicts.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
