@@ -7,6 +7,7 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
@@ -32,6 +33,13 @@ final class CommandAdmission {
         var superseded = new ArrayList<ClusterEvent>();
         var answer = Optional.<Ending>empty();
         for (var operation : RunningOperations.in(context)) {
+            // An adoption ends a change of leader, which cannot end by itself while the journal is in doubt.
+            if (operation instanceof LeaderChangeOperation
+                    && answer.stream()
+                            .flatMap(ending -> ending.events().stream())
+                            .anyMatch(ClusterAdopted.class::isInstance)) {
+                continue;
+            }
             var verdict =
                     Admission.of(requested, operation.stage(), targets.stream().anyMatch(operation::occupies));
             if (verdict == Admission.SUPERSEDES) {

@@ -34,7 +34,7 @@ final class JournalGap {
     static boolean doubtsLeader(ClusterState state, Observations seen, Instant now) {
         if (state.epoch().isBefore(highestEpoch(state, seen))
                 || (lacksWitness(state, seen)
-                        && (seen.key() instanceof LeaderKey.Absent || isLeaderStopped(state, seen)))) {
+                        && (seen.key() instanceof LeaderKey.Absent || !isLeaderRunning(state, seen)))) {
             return true;
         }
         return seen.recordedEpoch().equals(Epoch.NONE)
@@ -58,19 +58,19 @@ final class JournalGap {
                         .filter(leader -> leader.since().isBefore(seen.startedAt()))
                         .filter(leader -> seen.node(leader.instance())
                                 .report()
-                                .filter(report -> report.accepted().isBefore(leader.epoch()))
+                                .filter(report -> !report.accepted().equals(Epoch.NONE)
+                                        && report.accepted().isBefore(leader.epoch()))
                                 .isEmpty())
                         .isPresent()
                 && state.instances().values().stream()
                         .anyMatch(member -> !state.isLedBy(member.id())
-                                && member.spec().mayLead()
                                 && seen.node(member.id()).report().isEmpty());
     }
 
-    private static boolean isLeaderStopped(ClusterState state, Observations seen) {
+    private static boolean isLeaderRunning(ClusterState state, Observations seen) {
         return state.leader()
                 .flatMap(leader -> seen.node(leader.instance()).postgres())
-                .filter(PostgresReport::isStopped)
+                .filter(server -> server.state() == PostgresReport.ServerState.RUNNING)
                 .isPresent();
     }
 

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 record OutdatedJournalOperation(DecisionContext context, String obstacle) implements Operation {
 
     private static final Duration EXPECTED = Duration.ofMinutes(2);
-    private static final String UNREACHABLE_COMMITS = "any commit that no reachable member has";
+    private static final String UNREACHABLE_COMMITS =
+            "any commit that no reachable member has, schedules, unfinished operations, and the rollback of an unconfirmed upgrade";
 
     /** An adoption takes an epoch above etcd's by itself. */
     static Stream<OutdatedJournalOperation> in(DecisionContext context) {

@@ -30,6 +30,7 @@ import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.JournalOutdated;
 import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.event.ScheduleCreated;
+import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -158,6 +159,8 @@ final class AdoptionProgressTest {
     @Test
     void withAnEmptyEtcdTheJournalsPrimaryNeedsEveryMemberOrConsent() {
         oldJournal();
+        state = state.evolve(
+                new SwitchoverStarted(new OperationId("open"), new Epoch(2), instance(1), instance(3), List.of(), now));
         etcd(EMPTY_ETCD);
         stopped(1, 1, "0/3000000", remembers(1, 1));
         stopped(3, 1, "0/3000000", remembers(1, 1));

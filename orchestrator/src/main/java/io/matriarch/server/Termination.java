@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class Termination {
     private Termination() {}
 
-    /** Completes when the system has stopped, or {@code limit} after its shutdown has reached the last phase. */
+    /** Completes when the system has stopped, or {@code limit} after its shutdown has nothing left to do but stop the actors. */
     static CompletionStage<Done> of(ActorSystem<?> system, Duration limit) {
         var ended = new CompletableFuture<Done>();
         system.getWhenTerminated().thenAccept(ended::complete);
