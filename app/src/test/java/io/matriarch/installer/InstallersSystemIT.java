@@ -143,12 +143,17 @@ final class InstallersSystemIT {
                 .containsPattern("pg-copy-2 .* Standby Leader");
     }
 
-    /** The first backup starts by itself. */
+    /** The first backup starts by itself, and is too short to be caught from outside. */
     private void beginEndlessBackup(int primary) throws IOException {
         Files.writeString(
                 lab.file("backups.yml"),
                 lab.read("cluster.yml").replace("pgbackrest_enabled: false", "pgbackrest_enabled: true"));
-        lab.run(primary, "systemd-run sh -c 'until pkill -STOP -f \"^[^ ]*pgbackrest .* backup\"; do sleep 0.2; done'");
+        lab.run(primary, """
+                install /dev/stdin /usr/local/bin/pgbackrest <<'END'
+                #!/bin/sh
+                case "$*" in *--type=*' backup') kill -STOP $$ ;; esac
+                exec /usr/bin/pgbackrest "$@"
+                END""");
         lab.matriarch("apply", "backups.yml").orThrow();
         lab.await(() -> lab.hosts.run(primary, "pgrep -r T pgbackrest").exitCode() == 0);
     }
