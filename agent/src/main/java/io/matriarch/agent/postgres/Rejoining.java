@@ -100,6 +100,13 @@ final class Rejoining {
         }
         installation.configure(settings, new StartAs.RewindTarget());
         var outcome = rewindKeepingWal(diverged.forkedAt(), leader, settings, programs);
+        if (outcome instanceof Outcome.TimedOut
+                && !rewind.wasInterrupted()
+                && inspection.control().wasStandby()) {
+            // Nothing was changed. Without standby.signal it would be no candidate, and a forced start would continue
+            // its timeline.
+            installation.configure(settings, new StartAs.StandbyOfNobody());
+        }
         if (outcome instanceof Outcome.Done) {
             wal.wasReplaced();
             installation.configure(settings, new StartAs.Standby(leader));

@@ -5,6 +5,7 @@ import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.internal.WalStorage;
+import io.matriarch.protocol.event.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.Happening;
@@ -68,6 +69,10 @@ final class CopiesAreTheLastResort implements Checker {
             inUse(atNanos, began.instance());
         } else if (happening instanceof DataReplaced replaced) {
             directories.remove(replaced.instance());
+        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, InstanceTaskFailed failed)
+                && isOrdered(failed.instance())) {
+            // The host finishes a reinit that it has begun, also after an abort.
+            directories.remove(failed.instance());
         } else if (happening instanceof FaultBegan fault) {
             directories.keySet().removeIf(fault::takesDataOf);
         } else if (happening instanceof WorkBegun(var instance, ServerWork.Clone _, var _)) {

@@ -2,6 +2,7 @@ package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -143,13 +144,18 @@ final class Copies {
     }
 
     /** The marker is there from now on; crash recovery comes first. */
-    private void recover(Upstream leader, Consumer<WorkResult> ended) {
+    private void recover(Upstream leader, Consumer<WorkResult> done) {
         agent.ifInterrupted(this::spoil);
         var data = disk.data();
         if (data == null) {
-            ended.accept(AgentSide.failed("pg_rewind: there is no data directory"));
+            done.accept(AgentSide.failed("pg_rewind: there is no data directory"));
             return;
         }
+        var wasShutDownInRecovery = data.standby && data.cleanlyShutDown;
+        Consumer<WorkResult> ended = result -> {
+            data.standby |= wasShutDownInRecovery && result instanceof WorkResult.Plain(Outcome.TimedOut _);
+            done.accept(result);
+        };
         data.standby = false;
         var machine = agent.machine;
         var takes = data.cleanlyShutDown ? 1 : data.recoveryNanos + machine.draw(machine.calibration.crashRecovery());
