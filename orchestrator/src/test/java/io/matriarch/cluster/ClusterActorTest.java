@@ -175,6 +175,7 @@ class ClusterActorTest {
 
     @Test
     void takesABackupWhenItIsTime() {
+        keys.now(new LeaderKey.Absent(new Epoch(1), 8));
         var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
         var times = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.DIFF)));
         var settings = Scene.declaration().settings();
@@ -197,6 +198,7 @@ class ClusterActorTest {
 
     @Test
     void finishesAFailoverThatAnotherOrchestratorBegan() {
+        keys.now(new LeaderKey.Absent(new Epoch(1), 8));
         var scene = Scene.aCluster()
                 .postgresCrashes(1, "0/3000500")
                 .after(java.time.Duration.ofMillis(50))
@@ -316,6 +318,7 @@ class ClusterActorTest {
 
     @Test
     void asksForAnUnfinishedWorkAgainInTheNextEpoch() {
+        keys.now(new LeaderKey.Absent(new Epoch(1), 8));
         var scene = Scene.aCluster();
         var reinit = new OperationId("reinit");
         var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
