@@ -75,7 +75,6 @@ public final class Orchestrator implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Orchestrator.class);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration ACTORS_STOP = Duration.ofSeconds(10);
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final AtomicBoolean ready = new AtomicBoolean();
@@ -238,7 +237,7 @@ public final class Orchestrator implements AutoCloseable {
         var system = createAkka(
                 settings,
                 clustering.addTo(ActorSystemSetup.create(BootstrapSetup.create(config), journal.setup(), peerTls)));
-        Termination.of(system, ACTORS_STOP).thenRun(() -> terminated.complete(null));
+        Termination.of(system).thenRun(() -> terminated.complete(null));
         parts.push(() -> {
             system.terminate();
             await(system.getWhenTerminated(), "the actor system did not stop");

@@ -23,9 +23,10 @@ class TerminationTest {
                     return Behaviors.same();
                 }),
                 "stuck",
-                ConfigFactory.defaultReference());
+                ConfigFactory.parseString("akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 10ms")
+                        .withFallback(ConfigFactory.defaultReference()));
         try {
-            var ended = Termination.of(system, Duration.ofMillis(10));
+            var ended = Termination.of(system);
             system.tell("block");
             assertThat(busy).succeedsWithin(LIMIT);
             assertThat(ended).isNotDone();
