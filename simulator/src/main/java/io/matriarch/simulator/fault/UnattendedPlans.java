@@ -23,6 +23,9 @@ final class UnattendedPlans {
     private static final int MOST_INTERRUPTIONS = 3;
     private static final int OLD_AGENT_IN = 5;
 
+    /** A plan begins when all standbys stream. The cluster is complete this much later, when the orchestrator has recorded that. */
+    private static final Duration JOINS_RECORDED = Duration.ofMillis(1_500);
+
     private UnattendedPlans() {}
 
     /** The orchestrators are lost before the first fault or together with it, and stay away for as long as faults last. */
@@ -32,7 +35,7 @@ final class UnattendedPlans {
                 .map(PlannedFault::at)
                 .min(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        var at = draw.coin() ? first : Duration.ZERO;
+        var at = draw.coin() ? first : Collections.min(List.of(first, JOINS_RECORDED));
         return Stream.concat(Stream.of(new PlannedFault(at, room.minus(at), loss(draw))), faults.stream())
                 .toList();
     }

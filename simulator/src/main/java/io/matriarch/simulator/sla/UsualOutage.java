@@ -27,8 +27,11 @@ public enum UsualOutage {
     HANGING(18_500, 24_500),
     /** Commits do not reach the leader's disk: it counts as slow at first, and cannot end when it is killed. */
     DISK_STALLED(24_500, 24_500),
-    /** One side cannot hear the other: who is right is known late, and clients may just be asking the wrong one. */
-    HALF_ALIVE(21_500, 10_000);
+    /**
+     * One side cannot hear the other. In async mode the primary sends its last failsafe request within 7 s, the acknowledgements bind the
+     * standbys for 13 s, and a client needs 4 s to try a host again that has timed out.
+     */
+    HALF_ALIVE(24_000, 10_000);
 
     private final Duration async;
     private final Duration quorum;
