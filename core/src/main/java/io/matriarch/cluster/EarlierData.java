@@ -100,7 +100,10 @@ record EarlierData(FoundCluster found) {
     /** The leader under an operator's consent; empty if its candidate has no data, or is never promoted. */
     Optional<Claim> forced(ClusterCommand.Failover consent) {
         return consent.candidate()
-                .or(() -> leader().map(Claim::instance).filter(this::mayLead))
+                // A primary that is being replaced may have lost WAL.
+                .or(() -> leader().filter(_ -> found.state().change().isEmpty())
+                        .map(Claim::instance)
+                        .filter(this::mayLead))
                 .or(this::mostAdvanced)
                 .filter(this::mayLead)
                 .map(id -> inNewEpoch(id, UNSEEN_EPOCHS));

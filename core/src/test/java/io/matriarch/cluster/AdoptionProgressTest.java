@@ -179,6 +179,24 @@ final class AdoptionProgressTest {
     }
 
     @Test
+    void consentDuringAChangeOfPrimaryKeepsTheMostWal() {
+        oldJournal();
+        state = state.evolve(
+                new SwitchoverStarted(new OperationId("open"), new Epoch(2), instance(1), instance(3), List.of(), now));
+        etcd(EMPTY_ETCD);
+        stopped(1, 1, "0/3000000", remembers(1, 1));
+        stopped(3, 1, "0/4000000", remembers(1, 1));
+        after(Duration.ofHours(1));
+
+        var forced = (Decision.Accepted) decide(new ClusterCommand.Failover(Optional.empty(), true));
+
+        assertThat(forced.events())
+                .filteredOn(ClusterAdopted.class::isInstance)
+                .extracting(event -> ((ClusterAdopted) event).leader())
+                .containsExactly(instance(3));
+    }
+
+    @Test
     void aNewerConfigurationStopsEverythingUntilApply() {
         oldJournal();
         hostsHave(1, 2, 3);
