@@ -100,7 +100,7 @@ final class Rejoining {
         }
         installation.configure(settings, new StartAs.RewindTarget());
         var outcome = rewindKeepingWal(diverged.forkedAt(), leader, settings, programs);
-        if (outcome instanceof Outcome.TimedOut
+        if (!(outcome instanceof Outcome.Done)
                 && !rewind.wasInterrupted()
                 && inspection.control().wasStandby()) {
             // Nothing was changed. Without standby.signal it would be no candidate, and a forced start would continue

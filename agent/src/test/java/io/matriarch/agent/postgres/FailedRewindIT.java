@@ -48,6 +48,10 @@ class FailedRewindIT {
                     .contains("pg_rewind");
 
             assertThat(standby.home().data().resolve("standby.signal")).exists();
+
+            Files.writeString(rewind, "#!/bin/sh\nexec '%s' \"$@\" --no-such-option\n".formatted(real));
+            assertThat(standby.server().rewindTo(promoted.asUpstream())).isInstanceOf(Outcome.Failed.class);
+            assertThat(standby.home().data().resolve("standby.signal")).exists();
             Files.delete(rewind);
             Files.createSymbolicLink(rewind, real);
             Herd.assertDone(standby.server().rewindTo(promoted.asUpstream()));
